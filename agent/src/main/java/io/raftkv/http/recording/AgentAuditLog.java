@@ -63,8 +63,9 @@ public final class AgentAuditLog {
     /** Keyed by error code and address, so that a noisy client cannot suppress another client's only error. */
     private final Map<String, RejectionBudget> budgets = new ConcurrentHashMap<>();
 
-    private final ChangeAggregator deletions = new ChangeAggregator();
-    private final ChangeAggregator overwrites = new ChangeAggregator();
+    private final ChangeAggregator deletions = new ChangeAggregator(false);
+    private final ChangeAggregator syncDeletions = new ChangeAggregator(true);
+    private final ChangeAggregator overwrites = new ChangeAggregator(false);
     private final RepeatedRequestAggregator backupRequests = new RepeatedRequestAggregator();
     private final LongAdder written;
     private final LongAdder lost;
@@ -100,7 +101,8 @@ public final class AgentAuditLog {
     /** Queues the line for a response that is about to be sent. Returns empty if the request needs none. */
     Optional<CompletableFuture<Void>> recordResponse(Exchange exchange, int status, byte[] content) {
         if (exchange.trace().deletedKeys() > 0) {
-            count(exchange, deletions, exchange.trace().deletedKeys(), 0);
+            boolean bySync = AuditSummary.SYNC_OPERATION.equals(header(exchange, OPERATION));
+            count(exchange, bySync ? syncDeletions : deletions, exchange.trace().deletedKeys(), 0);
         }
         if (exchange.trace().overwrites() > 0) {
             count(exchange, overwrites, 0, exchange.trace().overwrites());
@@ -154,6 +156,7 @@ public final class AgentAuditLog {
     private void appendSummaries(boolean all) {
         Instant now = Instant.now();
         List<AuditEntry> due = new ArrayList<>(deletions.drain(now, all));
+        due.addAll(syncDeletions.drain(now, all));
         due.addAll(overwrites.drain(now, all));
         due.addAll(backupRequests.drain(now, all));
         due.forEach(eventLog::record);

@@ -30,6 +30,13 @@ final class ChangeAggregator {
 
     private final Map<AuditedClient, ClientChanges> clients = new HashMap<>();
 
+    private final boolean recordsEveryBurst;
+
+    /** @param recordsEveryBurst whether each burst gets its own entry, however small or frequent the bursts are */
+    ChangeAggregator(boolean recordsEveryBurst) {
+        this.recordsEveryBurst = recordsEveryBurst;
+    }
+
     /** @param request called only for the first request of a burst */
     synchronized void add(AuditedClient client, AuditSummary change, Supplier<AuditEntry> request) {
         boolean tracked = clients.size() < CLIENTS_MAX || clients.containsKey(client);
@@ -76,7 +83,7 @@ final class ChangeAggregator {
         return entries;
     }
 
-    private static final class ClientChanges {
+    private final class ClientChanges {
         private PendingAuditSummary burst;
         /** The bursts that exceeded this period's limit. */
         private PendingAuditSummary deferred;
@@ -99,9 +106,11 @@ final class ChangeAggregator {
             boolean ended = hasElapsed(AuditSummary.BURST_PAUSE_MAX, totals.last(), now)
                     || hasElapsed(AuditSummary.BURST_LENGTH_MAX, totals.first(), now);
             boolean continuesPrevious = !hasElapsed(AuditSummary.BURST_PAUSE_MAX, previousBurstEnd, totals.first());
-            if ((ended || all) && (totals.changes() >= BURST_KEYS_MIN || continuesPrevious)) {
+            if ((ended || all) && (recordsEveryBurst || totals.changes() >= BURST_KEYS_MIN || continuesPrevious)) {
                 bursts++;
-                if (bursts <= BURSTS_PER_PERIOD || totals.changes() >= SPIKE_FACTOR * largestBurstKeys) {
+                if (recordsEveryBurst
+                        || bursts <= BURSTS_PER_PERIOD
+                        || totals.changes() >= SPIKE_FACTOR * largestBurstKeys) {
                     entries.add(burst.toEntry(now));
                 } else {
                     deferred = PendingAuditSummary.add(deferred, totals, burst::firstRequest);

@@ -19,7 +19,7 @@ final class AuditAggregationTest {
     private static final Instant START = Instant.parse("2026-01-02T03:00:00Z");
     private static final int DAY_SECONDS = 86_400;
 
-    private final ChangeAggregator deletions = new ChangeAggregator();
+    private final ChangeAggregator deletions = new ChangeAggregator(false);
     private final List<AuditEntry> written = new ArrayList<>();
 
     private static Instant at(int second) {
@@ -102,6 +102,23 @@ final class AuditAggregationTest {
 
         assertThat(written).extracting(AuditEntry::principal).containsExactly("(other clients)", "later");
         assertThat(total().deletedKeys()).isEqualTo(70);
+    }
+
+    @Test
+    void shouldRecordEachSyncHoweverSmallAndFrequent() {
+        ChangeAggregator syncs = new ChangeAggregator(true);
+        for (int second = 0; second < 600; second += 30) {
+            syncs.add(
+                    new AuditedClient("ci", "192.0.2.7"),
+                    new AuditSummary(at(second), at(second), 1, 1, 0),
+                    () -> request("ci"));
+            written.addAll(syncs.drain(at(second + 6), false));
+        }
+
+        assertThat(summaries())
+                .hasSize(20)
+                .extracting(AuditSummary::deletedKeys)
+                .containsOnly(1L);
     }
 
     /** {@code tryAdd} returns false for the first request of a series, which the caller records separately. */

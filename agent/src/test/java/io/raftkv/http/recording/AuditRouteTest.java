@@ -326,6 +326,23 @@ final class AuditRouteTest {
     }
 
     @Test
+    void shouldReplicateASingleDeletionOfASyncButNotTheClientsOtherDeletions() throws IOException {
+        TestServer server = start(new TestServer());
+        send(server, "PUT", "/keys/a", "v");
+        send(server, "PUT", "/keys/b", "v");
+
+        send(server, "DELETE", "/keys/a", null);
+        send(server, "POST", "/batch", """
+                {"operations":[{"op":"delete","key":"b"}]}""", "X-Raftkv-Operation: kv-sync");
+        send(server, "GET", "/admin/audit", null);
+
+        AuditEntry entry = singleEntry(server);
+        assertThat(entry.operation()).isEqualTo("kv-sync");
+        assertThat(entry.target()).containsEntry("deleted_keys", "1");
+        assertThat(server.eventLog.records).extracting(EventRecord::request).containsExactly(entry);
+    }
+
+    @Test
     void shouldRecordForwardedDeletionsPerOriginalClientAtShutdown() throws IOException {
         TestServer server = start(new TestServer());
         for (int i = 0; i < 20; i++) {

@@ -38,9 +38,11 @@ import java.time.Duration;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Holds the resources for one run of a command, such as its context, client and output. The context and connections are
@@ -70,6 +72,7 @@ public final class Invocation implements Closeable {
     private ChangeOptions changeOptions = new ChangeOptions();
     private boolean driftReported;
     private boolean contextIsUnstored;
+    private boolean planned;
     private boolean changed;
     boolean reportsChanges;
 
@@ -400,7 +403,15 @@ public final class Invocation implements Closeable {
      */
     void onPlanned(boolean changes) {
         uncheckedPlan = Optional.ofNullable(lastStatus).map(ConfirmedPlan::new);
+        planned = true;
         changed |= changes;
+    }
+
+    /** Returns whether the command has established that there was nothing to change. */
+    boolean changedNothing() {
+        List<Invocation> chain =
+                Stream.iterate(this, Objects::nonNull, each -> each.successor).toList();
+        return chain.stream().anyMatch(each -> each.planned) && chain.stream().noneMatch(each -> each.changed);
     }
 
     public ChangeOptions changeOptions() {

@@ -80,7 +80,7 @@ public final class RootCommand implements Runnable {
     /** Records the exit code if the command is being audited. */
     public void recordExit(int exitCode) {
         if (audit != null) {
-            audit.recordEnd(audited.last().auditScope(), exitCode);
+            audit.recordEnd(audited.last().auditScope(), exitCode, audited.changedNothing());
         }
     }
 

@@ -18,6 +18,9 @@ import java.util.TreeMap;
  * @param overwrites the number of writes to existing keys, if the entry summarizes overwrites
  */
 public record AuditSummary(Instant first, Instant last, long requests, long deletedKeys, long overwrites) {
+    /** The operation with which {@code kv import --prune} labels its writes, so that all of its deletions are audited. */
+    public static final String SYNC_OPERATION = "kv-sync";
+
     /** The longest pause between two changes that belong to the same burst. */
     public static final Duration BURST_PAUSE_MAX = Duration.ofSeconds(5);
 
@@ -95,7 +98,7 @@ public record AuditSummary(Instant first, Instant last, long requests, long dele
                 request.action(),
                 target,
                 null,
-                null,
+                request.operation(),
                 request.status(),
                 null,
                 (double) Duration.between(first, last).toMillis(),

@@ -121,7 +121,12 @@ final class MonthlyChecks extends MaintenanceChecks {
             item.summary(
                     "repeated incremental backups by " + ReportValueFormat.truncatedList(aggregated.backupClients()));
         }
-        reportLargest(item, MassChange::isDeletion, "mass deletion");
+        aggregated.massChanges().stream()
+                .filter(sync -> sync.isPruning()
+                        && reportData.period().contains(sync.totals().first()))
+                .forEach(sync -> item.note(sync.describe() + " on "
+                        + reportData.minute(sync.totals().first())));
+        reportLargest(item, burst -> burst.isDeletion() && !burst.isPruning(), "mass deletion");
         reportLargest(item, Predicate.not(MassChange::isDeletion), "mass overwrite");
     }
 

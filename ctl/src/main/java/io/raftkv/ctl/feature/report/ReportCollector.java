@@ -242,7 +242,9 @@ final class ReportCollector {
             for (CommandAuditEntry entry :
                     UserAuditLog.of(invocation.environment()).since(Instant.EPOCH)) {
                 String name = entry.argv().stream().limit(2).collect(Collectors.joining(" "));
-                if (CompletedCommand.KNOWN.contains(name) && Objects.equals(entry.exitCode(), 0)) {
+                if (CompletedCommand.KNOWN.contains(name)
+                        && Objects.equals(entry.exitCode(), 0)
+                        && !entry.changedNothing()) {
                     // A cluster that is restored for a rehearsal gets the ID of the backup's cluster.
                     boolean ours = name.equals("restore run")
                                     || name.equals("recover cluster")

@@ -338,7 +338,9 @@ final class AdminAction {
                 ? TimelineSeverity.WARNING
                 : routine ? TimelineSeverity.ROUTINE : TimelineSeverity.NOTICE;
         String result = describeResult();
-        TimelineEntry entry = TimelineEntry.action(since, timelineSeverity, actor + ": " + name + result)
+        // Only identical changes share a line, except for the many single writes of a script.
+        String gist = routine || name.equals("kv put") ? name : description;
+        TimelineEntry entry = TimelineEntry.action(since, timelineSeverity, actor + ": " + gist + result)
                 .withText(actor + ": " + description + describeOperations() + result)
                 .withEnd(outcome != null && outcome.known().isUnfinished() ? null : until);
         if (!otherActors.isEmpty()) {

@@ -265,7 +265,9 @@ final class TimelineCollector {
         try {
             List<CommandAuditEntry> all = UserAuditLog.of(invocation.environment())
                     .since(timeRange.since().minus(ACTION_MARGIN));
-            return AuditRow.deduplicateCommands(all);
+            return AuditRow.deduplicateCommands(all).stream()
+                    .filter(command -> !command.changedNothing())
+                    .toList();
         } catch (IOException e) {
             gaps.add(new TimelineGap(AuditRow.LOCAL, "audit trail", ErrorMessages.of(e)));
             return List.of();

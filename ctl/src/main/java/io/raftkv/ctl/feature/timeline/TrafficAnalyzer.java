@@ -169,7 +169,7 @@ final class TrafficAnalyzer {
         long baselineDrop = baseline(Slot::keyDrop);
         Set<TimelineEntry> entries = new LinkedHashSet<>();
         audited.stream()
-                .filter(deletion -> !grouped || isUnusual(deletion, baselineDeletes))
+                .filter(deletion -> !grouped || deletion.isPruning() || isUnusual(deletion, baselineDeletes))
                 .map(TrafficAnalyzer::auditedEntry)
                 .filter(entry -> entry.overlaps(timeRange))
                 .forEach(entries::add);
@@ -250,7 +250,7 @@ final class TrafficAnalyzer {
     }
 
     private static TimelineEntry auditedEntry(MassChange burst) {
-        return TimelineEntry.at(
+        TimelineEntry entry = TimelineEntry.at(
                         burst.totals().first(),
                         burst.isDeletion() ? TimelineCategory.DELETION : TimelineCategory.OVERWRITE,
                         burst.isDeletion() ? TimelineSeverity.WARNING : TimelineSeverity.NOTICE,
@@ -259,6 +259,7 @@ final class TrafficAnalyzer {
                 .withText(burst.describe() + " in " + pluralize(burst.totals().requests(), "request"))
                 .withEnd(burst.totals().last())
                 .withAmount(burst.totals().changes(), Duration.ZERO);
+        return burst.isPruning() ? entry.unmergeable() : entry;
     }
 
     private static boolean isFarAbove(long keys, long baseline) {

@@ -22,6 +22,7 @@ import java.util.Locale;
  * @param operation the ID of the operation that the command started, resumed or aborted
  * @param exitCode the exit code, in the final entry only
  * @param durationMillis the duration, in the final entry only
+ * @param changed {@code false} in the final entry of a successful command that changed nothing, and otherwise absent
  */
 public record CommandAuditEntry(
         int v,
@@ -36,11 +37,16 @@ public record CommandAuditEntry(
         List<String> argv,
         String operation,
         Integer exitCode,
-        @JsonProperty("duration_ms") Long durationMillis) {
+        @JsonProperty("duration_ms") Long durationMillis,
+        Boolean changed) {
     public static final int VERSION = 1;
 
     public CommandAuditEntry {
         argv = List.copyOf(argv);
+    }
+
+    public boolean changedNothing() {
+        return Boolean.FALSE.equals(changed);
     }
 
     /** Distinguishes a command's start entry from its end entry. */

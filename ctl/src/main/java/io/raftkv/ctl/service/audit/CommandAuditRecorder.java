@@ -35,14 +35,15 @@ public final class CommandAuditRecorder {
     }
 
     public void recordStart(CommandAuditScope scope) {
-        write(Phase.BEGUN, scope, null, null);
+        write(Phase.BEGUN, scope, null, null, null);
     }
 
-    public void recordEnd(CommandAuditScope scope, int exitCode) {
-        write(Phase.ENDED, scope, exitCode, (System.nanoTime() - startNanos) / 1_000_000);
+    public void recordEnd(CommandAuditScope scope, int exitCode, boolean changedNothing) {
+        Boolean changed = exitCode == 0 && changedNothing ? Boolean.FALSE : null;
+        write(Phase.ENDED, scope, exitCode, (System.nanoTime() - startNanos) / 1_000_000, changed);
     }
 
-    private void write(Phase phase, CommandAuditScope scope, Integer exitCode, Long durationMillis) {
+    private void write(Phase phase, CommandAuditScope scope, Integer exitCode, Long durationMillis, Boolean changed) {
         CommandAuditEntry entry = new CommandAuditEntry(
                 CommandAuditEntry.VERSION,
                 Instant.now().truncatedTo(ChronoUnit.MILLIS).toString(),
@@ -56,7 +57,8 @@ public final class CommandAuditRecorder {
                 argv,
                 scope.operation(),
                 exitCode,
-                durationMillis);
+                durationMillis,
+                changed);
         try {
             auditLog.append(entry);
         } catch (IOException | RuntimeException e) {

@@ -11,8 +11,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 
-/** A burst of deletions or of overwrites by one client, according to the nodes' audit logs. */
-public record MassChange(String principal, String address, AuditSummary totals) {
+/**
+ * A burst of deletions or of overwrites by one client, according to the nodes' audit logs.
+ *
+ * @param isPruning whether {@code kv import --prune} deleted the keys, which is reported whatever their number
+ */
+public record MassChange(String principal, String address, AuditSummary totals, boolean isPruning) {
     /** The number of keys from which a burst is reported regardless of the cluster's size. */
     public static final int LARGE_KEYS_MIN = 100;
 
@@ -30,7 +34,8 @@ public record MassChange(String principal, String address, AuditSummary totals) 
                         .map(totals -> new MassChange(
                                 entry.principal(),
                                 entry.clientAddress(),
-                                totals.withoutClockOffset(clockAhead.apply(entry.node()))))
+                                totals.withoutClockOffset(clockAhead.apply(entry.node())),
+                                totals.deletedKeys() > 0 && AuditSummary.SYNC_OPERATION.equals(entry.operation())))
                         .stream())
                 .sorted(Comparator.comparing(part -> part.totals.first()))
                 .toList();
@@ -44,7 +49,8 @@ public record MassChange(String principal, String address, AuditSummary totals) 
                         new MassChange(
                                 part.principal,
                                 part.address,
-                                joined.get(index).totals.plus(part.totals)));
+                                joined.get(index).totals.plus(part.totals),
+                                part.isPruning));
             } else {
                 lastIndexes.put(part.gist(), joined.size());
                 joined.add(part);
@@ -77,15 +83,17 @@ public record MassChange(String principal, String address, AuditSummary totals) 
 
     /** Returns a description that all of a client's bursts of this kind share. */
     public String gist() {
-        return client() + (isDeletion() ? " deleted many keys" : " overwrote many values");
+        return client() + (isDeletion() ? " deleted many keys" : " overwrote many values") + describeCommand();
     }
 
     /** Overwrites are described as values, because the agents do not track how many distinct keys they affect. */
     public String describe() {
-        return String.format(
-                Locale.ROOT,
-                isDeletion() ? "%s deleted %,d keys" : "%s overwrote %,d values",
-                client(),
-                totals.changes());
+        long count = totals.changes();
+        String change = String.format(Locale.ROOT, isDeletion() ? " deleted %,d key" : " overwrote %,d value", count);
+        return client() + change + (count == 1 ? "" : "s") + describeCommand();
+    }
+
+    private String describeCommand() {
+        return isPruning ? " with kv import --prune" : "";
     }
 }

@@ -276,12 +276,25 @@ final class MaintenanceReportTest {
     @Test
     void shouldNoteAMassDeletionButNotASteadyWorkload() {
         cluster.deletions.add(
-                new MassChange("queue", "10.0.0.1", new AuditSummary(hoursAgo(9), hoursAgo(1), 9000, 9000, 0)));
+                new MassChange("queue", "10.0.0.1", new AuditSummary(hoursAgo(9), hoursAgo(1), 9000, 9000, 0), false));
         cluster.deletions.add(
-                new MassChange("billing", "10.0.0.9", new AuditSummary(hoursAgo(2), hoursAgo(2), 1, 200, 0)));
+                new MassChange("billing", "10.0.0.9", new AuditSummary(hoursAgo(2), hoursAgo(2), 1, 200, 0), false));
 
         assertThat(cluster.item(ChecklistItem.AUDIT).reasons())
                 .containsExactly("billing at 10.0.0.9 deleted 200 keys on 2026-04-10 07:20");
+    }
+
+    @Test
+    void shouldNoteEverySyncThatDeletedKeys() {
+        cluster.deletions.add(
+                new MassChange("ci", "10.0.0.5", new AuditSummary(hoursAgo(3), hoursAgo(3), 1, 400, 0), true));
+        cluster.deletions.add(
+                new MassChange("ci", "10.0.0.5", new AuditSummary(hoursAgo(2), hoursAgo(2), 1, 1, 0), true));
+
+        assertThat(cluster.item(ChecklistItem.AUDIT).reasons())
+                .containsExactly(
+                        "ci at 10.0.0.5 deleted 400 keys with kv import --prune on 2026-04-10 06:20",
+                        "ci at 10.0.0.5 deleted 1 key with kv import --prune on 2026-04-10 07:20");
     }
 
     @Test

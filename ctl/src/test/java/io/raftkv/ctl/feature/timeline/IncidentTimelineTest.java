@@ -96,6 +96,69 @@ final class IncidentTimelineTest {
     }
 
     @Test
+    void shouldShowEachSyncThatDeletedKeysWithoutItsLocalAuditLog() {
+        cluster.ordinaryLoad();
+        for (int minute = 1; minute <= 5; minute++) {
+            String time = at("01:0" + minute).toString();
+            cluster.request(
+                    "01:0" + minute,
+                    "ci@runner",
+                    "kv-sync",
+                    "POST /batch",
+                    200,
+                    "first",
+                    time,
+                    "last",
+                    time,
+                    "requests",
+                    "1",
+                    "deleted_keys",
+                    "" + minute);
+        }
+
+        assertThat(cluster.reported())
+                .hasSize(5)
+                .endsWith("01:05 anonymous at 192.0.2.7 deleted 5 keys with kv import --prune in 1 request");
+    }
+
+    @Test
+    void shouldMergeOnlyIdenticalChanges() {
+        for (int minute = 1; minute <= 6; minute++) {
+            String time = "01:0" + minute;
+            cluster.command(time, time, null, 0, "cluster placement --spare " + (minute == 3 ? "node5" : "node4"));
+        }
+
+        assertThat(cluster.reported())
+                .containsExactly(
+                        "01:01-01:06 eva@ops1: cluster placement --spare node4, 5 times",
+                        "01:03 eva@ops1: cluster placement --spare node5");
+    }
+
+    @Test
+    void shouldNameAStrayCopyAndNotMistakeItForTheRecovery() {
+        String epoch = "" + at("02:02").getEpochSecond();
+        cluster.event("02:00", "node1", HistoryEvent.NO_LEADER, "silent", "node2,node3,")
+                .event(
+                        "02:03",
+                        "node1",
+                        HistoryEvent.FENCED,
+                        "problem",
+                        "SUPERSEDED",
+                        "witness",
+                        "node3",
+                        "epoch",
+                        epoch);
+        recordQuorumRecovery("02:05");
+
+        assertThat(cluster.reported())
+                .contains(
+                        "02:00-02:03 node1 had no leader and no contact with node2, node3",
+                        "02:03 node1 was fenced: SUPERSEDED because a restore, a recovery or a stray copy served epoch "
+                                + epoch + " at the address of node3")
+                .noneMatch(line -> line.contains("resumed service"));
+    }
+
+    @Test
     void shouldNotCallAPlannedShutdownAQuorumLoss() {
         cluster.event("02:00", "node2", HistoryEvent.STOPPED)
                 .event("02:00", "node3", HistoryEvent.STOPPED)

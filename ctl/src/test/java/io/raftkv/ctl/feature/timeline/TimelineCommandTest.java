@@ -9,6 +9,7 @@ import io.raftkv.ctl.base.journal.OperatorIdentity;
 import io.raftkv.ctl.service.audit.CommandAuditEntry;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.FakeCluster;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -65,6 +66,36 @@ final class TimelineCommandTest {
     }
 
     @Test
+    void shouldOmitCommandsThatChangedNothing(@TempDir Path tree) throws Exception {
+        Files.writeString(tree.resolve("a"), "1");
+        try (FakeCluster cluster = FakeCluster.of(3)) {
+            for (int i = 0; i < 2; i++) {
+                assertThat(run(cluster, "node", "drain", "node2", "--yes").code())
+                        .isEqualTo(ExitCode.OK);
+                assertThat(run(cluster, "node", "undrain", "node3", "--yes").code())
+                        .isEqualTo(ExitCode.OK);
+                assertThat(run(
+                                        cluster,
+                                        "kv",
+                                        "import",
+                                        "--dir",
+                                        tree.toString(),
+                                        "--prefix",
+                                        "app/",
+                                        "--prune",
+                                        "--yes")
+                                .code())
+                        .isEqualTo(ExitCode.OK);
+            }
+
+            assertThat(run(cluster, "timeline", "--verbose").out())
+                    .containsOnlyOnce("node drain node2")
+                    .containsOnlyOnce("kv import")
+                    .doesNotContain("undrain", " times");
+        }
+    }
+
+    @Test
     void shouldNotShowARepairAsFailed() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(3)) {
             run(cluster, "node", "drain", "node2", "--yes");
@@ -102,6 +133,7 @@ final class TimelineCommandTest {
                 List.of(command),
                 null,
                 0,
-                0L));
+                0L,
+                null));
     }
 }

@@ -174,7 +174,8 @@ final class TimelineFixture {
                 List.of(words.split(" ")),
                 operation,
                 exitCode,
-                Duration.between(at(since), at(until)).toMillis()));
+                Duration.between(at(since), at(until)).toMillis(),
+                null));
         return this;
     }
 
