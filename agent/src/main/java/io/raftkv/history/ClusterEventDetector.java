@@ -28,8 +28,8 @@ final class ClusterEventDetector {
     private List<String> members = List.of();
     /** {@code null} while the node has a leader. */
     private Instant leaderlessSince;
-    /** The traffic with each member as of {@link #leaderlessSince}. */
-    private final Map<String, PeerStats> trafficBefore = new HashMap<>();
+    /** The number of bytes received from each member as of {@link #leaderlessSince}. */
+    private final Map<String, Long> receivedBytes = new HashMap<>();
 
     private boolean reported;
 
@@ -54,8 +54,8 @@ final class ClusterEventDetector {
             reported = false;
         } else if (leaderlessSince == null) {
             leaderlessSince = now;
-            trafficBefore.clear();
-            peers.forEach(peer -> trafficBefore.put(peer.id(), peer));
+            receivedBytes.clear();
+            peers.forEach(peer -> receivedBytes.put(peer.id(), peer.receivedBytes()));
         } else if (!reported
                 && EventDetector.hasLasted(
                         peers.isEmpty() ? leaderlessSince.plus(STARTUP_ALLOWANCE) : leaderlessSince, now)) {
@@ -66,19 +66,14 @@ final class ClusterEventDetector {
     }
 
     /**
-     * Lists the members that have not responded to this node's requests. A voter without a leader regularly requests the other voters' votes, but no requests are sent to a nonvoter or by one.
+     * Lists the members that have not responded. A voter without a leader regularly requests the other voters' votes.
      */
     private String silent(List<PeerStats> peers) {
         return peers.stream()
-                .filter(peer -> isSilent(peer, trafficBefore.getOrDefault(peer.id(), peer)))
+                .filter(peer -> peer.receivedBytes() == receivedBytes.getOrDefault(peer.id(), 0L))
                 .map(peer -> peer.id() + ",")
                 .sorted()
                 .collect(Collectors.joining());
-    }
-
-    private static boolean isSilent(PeerStats now, PeerStats before) {
-        return now.receivedBytes() == before.receivedBytes()
-                && (now.sentBytes() > before.sentBytes() || now.failures() > before.failures());
     }
 
     /** A member also leaves the configuration of a node that replays the log from before that member joined. */

@@ -134,10 +134,9 @@ final class EventDetectorTest {
         assertThat(eventsOverOneMinute(second -> {
                     List<PeerStats> peers = List.of(
                             new PeerStats("node2", null, null, 0, second, 0, 0, 0),
-                            new PeerStats("spare", null, null, 7, 7, 0, 0, 0),
-                            new PeerStats("node3", null, null, 0, 7, second, 0, 0));
+                            new PeerStats("node3", null, null, 0, 7, 0, 0, 0));
                     boolean hasLeader = second != 3 && (second < 10 || second >= 30);
-                    return detector.detect(at(second), hasLeader, peers.subList(0, second < 50 ? 3 : 2));
+                    return detector.detect(at(second), hasLeader, peers.subList(0, second < 50 ? 2 : 1));
                 }))
                 .containsExactly(
                         HistoryEvent.of(at(10), HistoryEvent.NO_LEADER, "silent", "node3,"),
