@@ -253,6 +253,9 @@ public final class GlobalOptions implements Cloneable {
         if (tokenFile != null) {
             variables.put("RAFTKVCTL_TOKEN_FILE", tokenFile.toAbsolutePath().toString());
         }
+        if (caFile != null) {
+            variables.put("RAFTKVCTL_CA", caFile.toAbsolutePath().toString());
+        }
         return variables;
     }
 
@@ -267,7 +270,11 @@ public final class GlobalOptions implements Cloneable {
      */
     Context context(Map<String, String> environment) {
         Context chosen = chosenContext(environment);
-        return chosen.withTls(explicitTls().or(chosen.tls()));
+        Optional<Path> ca = Optional.ofNullable(environment.get("RAFTKVCTL_CA"))
+                .filter(file -> !file.isBlank())
+                .map(TildeExpander::of);
+        ClientTlsFiles fromEnvironment = new ClientTlsFiles(ca, Optional.empty(), Optional.empty());
+        return chosen.withTls(explicitTls().or(fromEnvironment).or(chosen.tls()));
     }
 
     /** Resolves a command's context again, even if the user has selected another context since. */

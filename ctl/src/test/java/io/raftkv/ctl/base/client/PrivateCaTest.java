@@ -183,6 +183,14 @@ final class PrivateCaTest {
     }
 
     @Test
+    void shouldTakeTheCaFromTheEnvironmentUnlessAnOptionNamesOne() {
+        CtlRun.Setup ctl = CtlRun.with(home).endpoints(url()).environment("RAFTKVCTL_CA", file("ca.pem"));
+
+        assertThat(ctl.run("kv", "get", "k").out()).contains("over TLS");
+        assertThat(ctl.run("kv", "get", "k", "--ca", file("other.pem")).err()).contains("certificat");
+    }
+
+    @Test
     void shouldReportMissingCaFile() {
         CtlRun run = CtlRun.with(home).endpoints(url()).run("kv", "get", "k", "--ca", file("missing.pem"));
 

@@ -22,13 +22,18 @@ public final class UndoRecorder {
         this.before = index.flatMap(probe -> attempt(probe::read));
     }
 
-    /** Returns the command that reverts the writes so far, without credentials, or empty if an index is unknown. */
+    /** Returns the command that reverts the writes so far, without credentials, or empty if the first index is unknown. */
     public Optional<String> undoCommand() {
         SuggestedCommands commands = new SuggestedCommands(
                 new KeySelection(List.of(), List.of(prefix)),
                 invocation.globalOptions().clusterArguments());
-        return before.flatMap(start ->
-                attempt(() -> commands.undo(start + 1, index.orElseThrow().read())));
+        return before.map(start -> {
+            try {
+                return commands.undo(start + 1, index.orElseThrow().read());
+            } catch (CtlException unavailable) {
+                return commands.undoSince(start + 1);
+            }
+        });
     }
 
     private <T> Optional<T> attempt(Supplier<T> request) {
