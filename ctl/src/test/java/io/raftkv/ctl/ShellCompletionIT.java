@@ -81,8 +81,7 @@ final class ShellCompletionIT {
             List.of("kv get \\~\t", "kv|get|~root"),
             List.of("kv get \\$\t", "kv|get|$HOME"),
             List.of("kv get é\t\t", "kv|get|été/à"),
-            List.of("kv get tok\t", "kv|get|tok"),
-            List.of("kv get ap --context prod" + "\002".repeat(15) + "\t", "kv|get|ap|--context|prod"));
+            List.of("kv get tok\t", "kv|get|tok"));
 
     /** The setup loads the script as the packages install it, and defines a command that records its arguments. */
     private enum Shell {
@@ -156,6 +155,11 @@ final class ShellCompletionIT {
                             .map(row -> "raftkvctl|" + row.get(1))
                             .toList());
             assertThat(home.resolve("pwned")).doesNotExist();
+            if (shell != Shell.FISH) { // fish hides the words after the cursor from a completion
+                String back = "\002".repeat(" --context prod".length());
+                assertThat(type(keyboard, "raftkvctl kv get ap --context prod" + back + "\t\001record "))
+                        .isEqualTo("raftkvctl kv get ap --context prod");
+            }
         } finally {
             stop(terminal);
         }
