@@ -4,6 +4,7 @@ import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupKey;
+import io.raftkv.ctl.base.context.ContextStore;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.context.RepositoryAddress;
 import io.raftkv.ctl.base.journal.Plan;
@@ -78,8 +79,9 @@ public final class RepoCommand extends GroupCommand {
         @Option(
                 names = "--key-file",
                 paramLabel = "FILE",
-                description = "Encryption key file, which must be outside the repository. Keep a copy in a"
-                        + " separate location.")
+                description =
+                        "Encryption key file, which must be outside the repository (default: the named repository's key,"
+                                + " or backup.key next to the context file). Keep a copy in a separate location.")
         private Path keyFile;
 
         @Option(
@@ -105,14 +107,15 @@ public final class RepoCommand extends GroupCommand {
         protected Change prepare(Invocation invocation) throws IOException {
             RepositoryAddress address = RepositoryOption.address(place);
             Optional<Duration> lock = lockFor();
-            Optional<Path> keyPath = keyPath(address);
+            Optional<Path> keyPath = keyPath(invocation, address);
             NamedRepository named = name == null ? null : named(address, keyPath);
             boolean newKey = keyPath.isPresent() && !Files.exists(keyPath.get());
             RepositoryStorage storage = RepositoryOption.storage(invocation, address);
             boolean exists = ifNotExists && Repository.existsIn(storage);
             if (exists) {
-                requireSameSettings(Repository.open(storage).marker(), lock);
+                requireSameSettings(Repository.open(storage).marker(), keyPath, lock);
             } else {
+                checkNotMissing(invocation, address, storage);
                 address.directory()
                         .ifPresent(directory ->
                                 requireWritable(directory, command("sudo install -d -o \"$USER\" %s", directory)));
@@ -122,7 +125,6 @@ public final class RepoCommand extends GroupCommand {
                             "choose a directory that you can write: --key-file ~/.config/raftkvctl/backup.key");
                 }
                 Repository.requireCreatable(storage, lock);
-                checkNotMissing(invocation, address, storage);
             }
             boolean addsName =
                     named != null && !invocation.contextStore().repositories().contains(named);
@@ -174,10 +176,17 @@ public final class RepoCommand extends GroupCommand {
             }
         }
 
-        private void requireSameSettings(RepositoryMarker marker, Optional<Duration> lock) throws IOException {
-            boolean sameKey = keyFile == null
+        private void requireSameSettings(RepositoryMarker marker, Optional<Path> key, Optional<Duration> lock)
+                throws IOException {
+            if (marker.keyId() != null && key.filter(Files::notExists).isPresent()) {
+                throw new CtlException(
+                        ExitCode.KEY_NEEDED,
+                        "the repository already exists, but its key is not in " + key.get(),
+                        "import the key from the recovery kit: raftkvctl kit import FILE");
+            }
+            boolean sameKey = key.isEmpty()
                     ? marker.keyId() == null
-                    : BackupKey.read(keyFile).id().equals(marker.keyId());
+                    : Files.exists(key.get()) && BackupKey.read(key.get()).id().equals(marker.keyId());
             if (!sameKey || !lock.map(Duration::toMillis).equals(Optional.ofNullable(marker.lockForMillis()))) {
                 String setting = sameKey ? "lock period" : "encryption setting or key";
                 throw CtlException.refused("the repository already exists with another " + setting);
@@ -217,11 +226,12 @@ public final class RepoCommand extends GroupCommand {
             return Optional.of(time);
         }
 
-        private Optional<Path> keyPath(RepositoryAddress repository) {
-            if (encrypt != (keyFile != null)) {
-                throw CtlException.usage("--encrypt and --key-file must be used together");
+        private Optional<Path> keyPath(Invocation invocation, RepositoryAddress repository) {
+            if (!encrypt && keyFile != null) {
+                throw CtlException.usage("--key-file needs --encrypt");
             }
-            Optional<Path> file = Optional.ofNullable(keyFile)
+            Optional<Path> file = Optional.ofNullable(
+                            keyFile == null && encrypt ? defaultKeyFile(invocation.contextStore()) : keyFile)
                     .map(given -> given.toAbsolutePath().normalize());
             if (file.isPresent()
                     && repository.directory().filter(file.get()::startsWith).isPresent()) {
@@ -229,6 +239,14 @@ public final class RepoCommand extends GroupCommand {
                         "the key must not be in the repository that it protects", "--key-file in another directory");
             }
             return file;
+        }
+
+        private Path defaultKeyFile(ContextStore store) {
+            return store.repositories().stream()
+                    .filter(known -> known.name().equals(name))
+                    .flatMap(known -> known.keyFile().stream())
+                    .findFirst()
+                    .orElse(store.writable().path().resolveSibling("backup.key"));
         }
 
         private static BackupKey key(Path file) throws IOException {
