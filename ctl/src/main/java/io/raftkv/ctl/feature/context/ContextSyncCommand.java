@@ -8,6 +8,7 @@ import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.ContextFile;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.BestEffort;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Change;
@@ -17,6 +18,7 @@ import io.raftkv.ctl.cli.SetupCommand;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -45,15 +47,92 @@ final class ContextSyncCommand extends SetupCommand {
     private String host;
 
     @Option(
+            names = "--discover",
+            paramLabel = "TARGET",
+            split = ",",
+            description = "Works like --host with the first of these hosts that has a member, and is safe to repeat."
+                    + " If the context exists, it is updated, after a new login if its token is no longer valid.")
+    private List<String> candidates = List.of();
+
+    @Option(
             names = "--keep-hosts",
             description = "Only add and remove nodes. Use this option if you have your own SSH aliases.")
     private boolean keepHosts;
 
     private record SyncResult(String name, List<String> changes, List<String> skipped) {}
 
+    /** Has its own code, so that a script can create the cluster in this case only. */
+    private static final class NoMemberException extends CtlException {
+        private static final long serialVersionUID = 1L;
+
+        NoMemberException(String name) {
+            super(
+                    ExitCode.NOT_FOUND,
+                    "no reachable host has a member",
+                    command("to create a cluster: raftkvctl cluster create HOST... --name %s --package FILE", name));
+        }
+
+        @Override
+        public String code() {
+            return "NO_MEMBER";
+        }
+    }
+
     @Override
     protected Change prepare(Invocation invocation) throws IOException {
-        return host == null ? update(invocation) : create(invocation);
+        if (host == null && candidates.isEmpty()) {
+            return update(invocation);
+        }
+        String name = argument.name(invocation)
+                .orElseThrow(() -> CtlException.usage(
+                        "the new context needs a name",
+                        command("raftkvctl context sync NAME --host %s", host == null ? candidates.get(0) : host)));
+        boolean exists = invocation.contextStore().writable().context(name).isPresent();
+        if (host == null) {
+            return exists ? logInAndUpdate(invocation.withContext(name)) : discover(invocation, name);
+        }
+        if (exists) {
+            throw CtlException.refused(
+                    "there is already a context '" + name + "'",
+                    "to update it: " + command("raftkvctl context sync %s", name)
+                            + "; to log in again: raftkvctl login --host NODE");
+        }
+        return create(invocation, name, new SeedHost(invocation, host));
+    }
+
+    private Change discover(Invocation invocation, String name) throws IOException {
+        List<CtlException> failures = new ArrayList<>();
+        for (String candidate : candidates) {
+            Optional<SeedHost> seed =
+                    BestEffort.find(() -> Optional.of(new SeedHost(invocation, candidate)).filter(SeedHost::hasMember));
+            try {
+                if (seed.isPresent()) {
+                    return create(invocation, name, seed.get());
+                }
+            } catch (CtlException failure) {
+                failures.add(failure);
+            }
+        }
+        throw failures.isEmpty() ? new NoMemberException(name) : failures.get(0);
+    }
+
+    private Change logInAndUpdate(Invocation invocation) throws IOException {
+        try {
+            invocation.client().whoAmI();
+        } catch (CtlException failure) {
+            if (failure.exitCode() != ExitCode.ACCESS_DENIED) {
+                throw failure;
+            }
+            Plan plan = new Plan(
+                    "Log in to " + invocation.context().name(),
+                    List.of("obtain a personal admin token from a member's host"),
+                    List.of());
+            return Change.printing(invocation, plan, Consent.NOT_NEEDED, () -> {
+                invocation.login().viaAnyHost();
+                return update(invocation).run();
+            });
+        }
+        return update(invocation);
     }
 
     private Change update(Invocation original) throws IOException {
@@ -85,18 +164,7 @@ final class ContextSyncCommand extends SetupCommand {
                 });
     }
 
-    private Change create(Invocation invocation) throws IOException {
-        String name = argument.name(invocation)
-                .orElseThrow(() -> CtlException.usage(
-                        "--host needs a name for the new context",
-                        command("raftkvctl context sync NAME --host %s", host)));
-        if (invocation.contextStore().writable().context(name).isPresent()) {
-            throw CtlException.refused(
-                    "there is already a context '" + name + "'",
-                    "to update it: " + command("raftkvctl context sync %s", name)
-                            + "; to log in again: raftkvctl login --host NODE");
-        }
-        SeedHost seed = new SeedHost(invocation, host);
+    private Change create(Invocation invocation, String name, SeedHost seed) throws IOException {
         Context initial = seed.context(name);
         NodeEntry node = initial.nodes().get(0);
         ClusterInventory cluster = seed.inventory(initial);

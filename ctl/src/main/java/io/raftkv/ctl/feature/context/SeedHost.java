@@ -10,6 +10,7 @@ import io.raftkv.ctl.base.context.ClientTlsFiles;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.context.SshDestination;
+import io.raftkv.ctl.base.host.DataIdentity;
 import io.raftkv.ctl.base.host.HostService;
 import io.raftkv.ctl.base.host.RemoteFile;
 import io.raftkv.ctl.base.output.CtlException;
@@ -61,6 +62,11 @@ final class SeedHost {
     private boolean isEnabled(String section) {
         return settings.value(section + ".enabled").equals(Optional.of("true"));
     }
+
+/** Returns whether the host is configured as a member and has a member's data, unlike a new or wiped host. */
+boolean hasMember() {
+Path data = context("seed").nodes().get(0).dataDirectory();
+return isEnabled("raft") && !DataIdentity.read(invocation.hosts().host(login), data).fields().isMissingNode(); }
 
     /** Returns a context that contains only this host's node. */
     Context context(String name) {

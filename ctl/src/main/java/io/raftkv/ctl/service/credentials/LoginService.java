@@ -67,6 +67,19 @@ public record LoginService(SelectedContext selected, ConnectedCluster cluster, O
         return store(signJwtOnHost(selected.current().node(node.id()).orElse(node)), true);
     }
 
+    /** Works like {@link #viaHost}, with the first host of the inventory that can issue a valid token. */
+    public WhoAmIResponse viaAnyHost() throws IOException {
+        CtlException failure = CtlException.refused("the context has no hosts", "raftkvctl login --token-file FILE");
+        for (NodeEntry node : selected.current().nodes()) {
+            try {
+                return viaHost(node);
+            } catch (CtlException e) {
+                failure = e;
+            }
+        }
+        throw failure;
+    }
+
     private WhoAmIResponse store(String token, boolean exchange) throws IOException {
         try (AgentClient agents = AgentClient.of(selected.current(), Optional.of(token), cluster.requestTimeout())) {
             WhoAmIResponse identity = agents.whoAmI();
