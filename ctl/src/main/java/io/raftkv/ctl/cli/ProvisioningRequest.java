@@ -3,6 +3,7 @@ package io.raftkv.ctl.cli;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.AgentPackage;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.service.config.ConfigEdit;
 import io.raftkv.ctl.service.config.ConfigTemplate;
 import io.raftkv.tls.CertificateNames;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Map;
  * @param secure whether to enable TLS and authentication, and to create the credentials that are missing
  * @param tlsNames additional host names for every node's certificate
  * @param templates the configurations by node ID; any other node starts from the packaged configuration
+ * @param settings further settings for every node
  */
 public record ProvisioningRequest(
         String context,
@@ -22,7 +24,8 @@ public record ProvisioningRequest(
         AgentPackage agent,
         boolean secure,
         List<String> tlsNames,
-        Map<String, ConfigTemplate> templates) {
+        Map<String, ConfigTemplate> templates,
+        List<ConfigEdit> settings) {
     /** @throws CtlException if {@code --tls-name} has an invalid value or does not apply */
     public static void requireTlsNames(List<String> tlsNames, boolean secured) {
 

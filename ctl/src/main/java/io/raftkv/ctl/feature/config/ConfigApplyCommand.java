@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -42,9 +41,6 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"raftkvctl config apply --set cache.max_size=100000", "raftkvctl config apply config.yaml --dry-run"})
 final class ConfigApplyCommand extends SetupCommand {
-    /** Settings that require a staged migration, because nodes with different values may be unable to communicate. */
-    private static final Set<String> MIGRATION_SETTINGS =
-            Set.of("tls.enabled", "tls.plain", "raft.tls.enabled", "raft.tls.plain", "auth.anonymous");
 
     @Parameters(
             arity = "0..1",
@@ -146,13 +142,7 @@ final class ConfigApplyCommand extends SetupCommand {
         if (file != null) {
             edits.addAll(editsFromFile(invocation, status, ids));
         }
-        for (String pair : set) {
-            int equals = pair.indexOf('=');
-            if (equals < 1) {
-                throw CtlException.usage("--set " + pair + ": KEY=VALUE is expected");
-            }
-            edits.add(new ConfigEdit(pair.substring(0, equals).strip(), pair.substring(equals + 1)));
-        }
+        set.forEach(pair -> edits.add(ConfigEdit.parse(pair)));
         unset.forEach(key -> edits.add(new ConfigEdit(key.strip(), null)));
         if (edits.isEmpty() && file == null) {
             throw CtlException.usage("no changes were specified", "--set KEY=VALUE, --unset KEY, or a FILE");
@@ -173,19 +163,8 @@ final class ConfigApplyCommand extends SetupCommand {
     }
 
     private static void validateEdit(ConfigEdit edit, List<String> ids) {
-        if (MIGRATION_SETTINGS.contains(edit.key())) {
-            throw CtlException.refused(
-                    edit.key() + " cannot be changed on its own: nodes or clients could no longer communicate",
-                    "raftkvctl access enable, or raftkvctl access disable");
-        }
-        if (ConfigFile.isSecret(edit.key())) {
-            throw CtlException.usage(
-                    edit.key() + " is a secret and must not be passed on the command line",
-                    "it is set in /etc/raftkv/raftkv.env on each host, and changed with: raftkvctl access rotate");
-        }
-        boolean perNode = ConfigFile.read("", new byte[0]).settings().stream()
-                .anyMatch(setting -> setting.key().equals(edit.key()) && setting.perNode());
-        if (perNode && ids.size() > 1) {
+        edit.requireSettable();
+        if (edit.isPerNode() && ids.size() > 1) {
             throw CtlException.usage(
                     edit.key() + " is node-specific: " + ids.size() + " nodes cannot share one value", "--node ID");
         }

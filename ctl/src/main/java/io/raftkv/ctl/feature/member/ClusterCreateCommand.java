@@ -19,6 +19,7 @@ import io.raftkv.ctl.cli.OperationConflicts;
 import io.raftkv.ctl.cli.OptionValueParser;
 import io.raftkv.ctl.cli.ProvisioningRequest;
 import io.raftkv.ctl.cli.SetupCommand;
+import io.raftkv.ctl.service.config.ConfigEdit;
 import io.raftkv.ctl.service.credentials.NodeCertificateProvisioner;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -76,16 +77,20 @@ final class ClusterCreateCommand extends SetupCommand {
             description = "Additional host name for every node's certificate, such as a load balancer's.")
     private List<String> tlsNames = List.of();
 
+    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Start every node with this setting.")
+    private List<String> set = List.of();
+
     @Option(
             names = "--if-not-exists",
             description =
-                    "Succeed without a change if the context's cluster is running on these hosts, with the specified --access. It may have more members. The package and --tls-name are not compared.")
+                    "Succeed without a change if the context's cluster is running on these hosts, with the specified --access. It may have more members. The package, --tls-name and --set are not compared.")
     private boolean ifNotExists;
 
     @Override
     protected Change prepare(Invocation invocation) throws IOException {
         boolean secured = access == null || access.isSecured();
         ProvisioningRequest.requireTlsNames(tlsNames, secured);
+        List<ConfigEdit> settings = settings();
         AgentPackage agent = AgentPackage.of(file);
         HostClusterProvisioner provisioner = new HostClusterProvisioner(invocation);
         List<NodeEntry> nodes = provisioner.inventory(hosts, secured);
@@ -102,7 +107,8 @@ final class ClusterCreateCommand extends SetupCommand {
                     command("choose another --name, or raftkvctl context remove %s", name));
         }
         List<JoiningNode> joiningNodes = provisioner.joiningNodes(
-                new ProvisioningRequest(name, nodes, agent, secured, tlsNames, Map.of()), StartGuard.Purpose.CREATE);
+                new ProvisioningRequest(name, nodes, agent, secured, tlsNames, Map.of(), settings),
+                StartGuard.Purpose.CREATE);
         MemberChangeParameters requested = new MemberChangeParameters(
                 name,
                 null,
@@ -111,6 +117,19 @@ final class ClusterCreateCommand extends SetupCommand {
                 planNotes(invocation, nodes, secured),
                 secured ? new SecureBootstrapOptions(tlsNames) : null);
         return new ClusterLifecycleOperation(invocation).change(requested);
+    }
+
+    private List<ConfigEdit> settings() {
+        List<ConfigEdit> settings = set.stream().map(ConfigEdit::parse).toList();
+        for (ConfigEdit edit : settings) {
+            edit.requireSettable();
+            if (edit.isPerNode() || edit.key().equals("auth.enabled")) {
+                throw CtlException.usage(
+                        "--set " + edit.key() + ": this command chooses that setting",
+                        "omit it; see --access, and afterward raftkvctl config apply --node ID");
+            }
+        }
+        return settings;
     }
 
     /** Returns false if no node responds. The creation's own checks then reject a host that has an agent or data. */

@@ -248,6 +248,11 @@ public record HostClusterProvisioner(Invocation invocation) implements ClusterPr
         } else if (template.isEmpty()) {
             edits.addAll(ListenAddresses.keepReachable(key -> Optional.empty(), edits, Set.of()));
         }
+        if (!request.settings().isEmpty()) {
+            edits.addAll(0, request.settings());
+            ConfigEdit.apply(
+                    "the configuration of " + node.id(), "", edits); // rejects an invalid setting before any change
+        }
         String file = template.map(ConfigTemplate::file).orElse(null);
         AgentInstallSpec spec = new AgentInstallSpec(mark, request.agent().name(), installedVersion, null, file, edits);
         String instance = bootstrap ? null : UUID.randomUUID().toString();

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.service.config;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.raftkv.config.ConfigFile;
 import io.raftkv.config.EffectiveSetting;
 import io.raftkv.ctl.base.output.CtlException;
@@ -10,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.yaml.snakeyaml.DumperOptions.FlowStyle;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.Mark;
@@ -28,6 +30,38 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
  */
 public record ConfigEdit(String key, String value) {
     private static final int INDENT = 2;
+    /** Settings that require a staged migration, because nodes with different values may be unable to communicate. */
+    private static final Set<String> MIGRATION_SETTINGS =
+            Set.of("tls.enabled", "tls.plain", "raft.tls.enabled", "raft.tls.plain", "auth.anonymous");
+
+    /** Parses the value of {@code --set}. */
+    public static ConfigEdit parse(String pair) {
+        int equals = pair.indexOf('=');
+        if (equals < 1) {
+            throw CtlException.usage("--set " + pair + ": KEY=VALUE is expected");
+        }
+        return new ConfigEdit(pair.substring(0, equals).strip(), pair.substring(equals + 1));
+    }
+
+    /** @throws CtlException if another command must change the setting */
+    public void requireSettable() {
+        if (MIGRATION_SETTINGS.contains(key)) {
+            throw CtlException.refused(
+                    key + " cannot be changed on its own: nodes or clients could no longer communicate",
+                    "raftkvctl access enable, or raftkvctl access disable");
+        }
+        if (ConfigFile.isSecret(key)) {
+            throw CtlException.usage(
+                    key + " is a secret and must not be passed on the command line",
+                    "it is set in /etc/raftkv/raftkv.env on each host, and changed with: raftkvctl access rotate");
+        }
+    }
+
+    @JsonIgnore
+    public boolean isPerNode() {
+        return read("", "").settings().stream()
+                .anyMatch(setting -> setting.key().equals(key) && setting.perNode());
+    }
 
     public String describe() {
         return value == null ? "unset " + key : "set " + key + "=" + value;

@@ -335,7 +335,8 @@ public final class RecoverClusterCommand extends ChangeCommand {
         adapter(target)
                 .ifPresent(adapter ->
                         target.nodes().forEach(node -> templates.put(node.id(), adapter.template(node, id))));
-        return new ProvisioningRequest(target.name(), target.nodes(), agent, target.securing(), tlsNames, templates);
+        return new ProvisioningRequest(
+                target.name(), target.nodes(), agent, target.securing(), tlsNames, templates, List.of());
     }
 
     private RebuildParameters parameters(
