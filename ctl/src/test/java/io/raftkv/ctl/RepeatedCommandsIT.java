@@ -67,6 +67,7 @@ final class RepeatedCommandsIT {
             twice | join node1 {raft} --zone b
             exists | join node1 {raft} --install --zone b
             exists | remove node9 --wipe --if-exists
+            twice | cluster apply {host} --zone {host}=c
             twice | cluster placement --zone node1=a --spare node4 --swap-after 10m --leader-zone a
             twice | cluster placement --zone node1= --leader-zone=
             twice | token create app --read a/ --write b/ --expires 30d --out ~/app.token --if-not-exists

@@ -43,6 +43,7 @@ final class WrongServerTest {
             access disable; access enable; access offboard bob --kit ~/new.kit; access rotate; access show
             audit list --cluster; backup create --repo ~/repo --node node1
             backup release ~/repo; bench run --duration 1s
+            cluster apply node1 --zone node1=a
             cluster destroy --confirm {context}; cluster init; cluster nodes; cluster placement --zone node1=a; compact
             config apply --set cache.max_size=5000; config diff; consul enable; consul sessions; consul status
             context publish; context sync; doctor; doctor --fix; etcd enable; etcd status; health

@@ -167,6 +167,16 @@ public final class Change {
         return code;
     }
 
+    /** Runs the action as a step of another change, whose confirmed plan includes it. */
+    public void runAsStep() throws IOException {
+        action.run();
+    }
+
+    /** Undoes the preparation of a step that will not run. */
+    public void discard() {
+        cleanUp.run();
+    }
+
     private ExitCode dryRun(Plan shown) throws IOException {
         invocation.warnIfContextOutdated();
         ExitCode code = (preview != null ? preview : none(invocation, shown.report()).action).run();

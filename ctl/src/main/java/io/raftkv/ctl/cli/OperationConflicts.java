@@ -38,6 +38,15 @@ public record OperationConflicts(Invocation invocation) {
         store.requireFree(subject);
     }
 
+    /** @throws CtlException if any administrator's operation on the cluster is running or was interrupted */
+    public void requireNone() {
+        for (KnownOperation known : new OperationCatalog(invocation).list()) {
+            if (known.isUnfinished()) {
+                throw new OperationAdvice(invocation).conflict(known);
+            }
+        }
+    }
+
     private boolean concerns(Operation operation, String subject) {
         return operation.begun().subject().equals(subject)
                 && operation.begun().context().equals(invocation.context().name());

@@ -21,6 +21,8 @@ public enum Hazard {
     UNSECURED("--accept-unsecured"),
     /** A revoked client certificate becomes valid again. */
     REVOKED_CERTIFICATE("--reinstate"),
+    /** The cluster no longer survives the loss of a zone. */
+    LOWER_TOLERANCE("--accept-lower-tolerance"),
     /** A risky change runs without a recent backup. */
     NO_BACKUP("--no-backup");
 

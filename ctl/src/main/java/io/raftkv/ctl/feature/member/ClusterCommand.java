@@ -11,6 +11,7 @@ import picocli.CommandLine.Command;
             ClusterNodesCommand.class,
             ClusterPlacementCommand.class,
             ClusterCreateCommand.class,
+            ClusterApplyCommand.class,
             ClusterInitCommand.class,
             ClusterDestroyCommand.class
         })

@@ -101,10 +101,11 @@ public class JoinCommand extends SetupCommand {
         spare |= !nonvoter && !status.isVoter(id) && new MemberChangePlanner(invocation, status).returnsAsSpare(id);
         nonvoter |= spare;
         if (install) {
+            NamedHost named = machine.named(invocation.context(), id, address, http);
             return new MemberChangeOperation(invocation)
                     .takeOverOr(
-                            MemberChangeRequest.join(machine.named(invocation.context(), id, address, http)),
-                            () -> install(invocation, status, address));
+                            MemberChangeRequest.join(named),
+                            () -> new HostJoin(invocation, named, placement(address), requireEmpty).change(status));
         }
         String url = http == null ? null : Endpoint.parse(http).toString();
         new OldDataCheck(invocation, id).beforeJoin(status, address, url);
@@ -168,57 +169,16 @@ public class JoinCommand extends SetupCommand {
         }
     }
 
-    private Change install(Invocation invocation, ClusterStatus status, String address) throws IOException {
-        JoiningNode joiningNode = new MemberChangePlanner(invocation, status)
-                .planJoin(
-                        machine.entry(invocation.context(), id, address, http),
-                        address,
-                        nonvoter,
-                        machine.agentPackage(),
-                        Optional.empty());
-        if (placement(address).isInEffect(status)
-                && invocation.context().node(id).isPresent()) {
-            CommandReport report = MemberChangeOperation.unchanged(status.name(), List.of(id));
-            return Change.none(invocation, report.line(id, " is already a member"));
-        }
-        List<String> remarks = new ArrayList<>();
-        placement(address).zoneWarning(status, Optional.empty()).ifPresent(remarks::add);
-        if (!status.isVoter(id)) {
-            remarks.add(describeResultingVoters(status));
-        }
-        if (joiningNode.hasOldData()) {
-            if (requireEmpty) {
-                throw CtlException.refused(
-                        id + " is not a member, but its host has data",
-                        "to set the data aside and add the node, run raftkvctl join without --require-empty");
-            }
-            remarks.add("the node's existing data is kept in " + joiningNode.aside());
-        }
-        MemberChangeParameters requested =
-                new MemberChangeParameters(status.name(), status.clusterId(), List.of(joiningNode), List.of(), remarks);
-        return new MemberChangeOperation(invocation)
-                .change(requested, false, () -> placement(address).save(invocation.client()));
-    }
-
-    private String describeResultingVoters(ClusterStatus status) {
-        if (spare) {
-            return "the node is a spare, which takes the place of a voter that fails";
-        }
-        return nonvoter
-                ? "the node stays a nonvoter: the cluster tolerates as many failures as before"
-                : MemberChangePlanner.describeQuorumChange(status, 1);
-    }
-
     private Plan plan(Invocation invocation, ClusterStatus status, String address) {
         List<String> steps = new ArrayList<>(List.of(
                 "add " + id + " (" + address + ") as a " + (spare ? "spare" : "nonvoter"), "wait for it to catch up"));
         List<String> consequences = new ArrayList<>();
         placement(address).zoneWarning(status, Optional.empty()).ifPresent(consequences::add);
         if (nonvoter) {
-            consequences.add(describeResultingVoters(status));
+            consequences.add(placement(address).describeResultingVoters(status));
         } else if (!status.isVoter(id)) {
             steps.add("promote it to voter");
-            consequences.add(describeResultingVoters(status));
+            consequences.add(placement(address).describeResultingVoters(status));
         }
         return new Plan("Join " + id + " to " + invocation.context().name(), steps, consequences);
     }

@@ -38,6 +38,15 @@ record NewMemberPlacement(String id, String address, boolean nonvoter, boolean s
         return node.isVoter() != nonvoter && status.isSpare(id) == spare && (zone == null || zone.equals(current));
     }
 
+    String describeResultingVoters(ClusterStatus status) {
+        if (spare) {
+            return "the node is a spare, which takes the place of a voter that fails";
+        }
+        return nonvoter
+                ? "the node stays a nonvoter: the cluster tolerates as many failures as before"
+                : MemberChangePlanner.describeQuorumChange(status, 1);
+    }
+
     /** @param replaced the member that leaves, if any */
     Optional<String> zoneWarning(ClusterStatus status, Optional<String> replaced) {
         List<String> voters = Stream.concat(status.voterIds().stream(), nonvoter ? Stream.empty() : Stream.of(id))
