@@ -14,19 +14,23 @@
       context: "{{ raftkv_cluster }}"
       confirm: "{{ raftkv_confirm }}"
   block:
-    - name: Create or adopt the cluster
+    - name: Initialize the backup repository
+      ansible.builtin.import_tasks: repository.yml
+      when: raftkv_backup_repository | length > 0
+
+    - name: Find or create the cluster
       ansible.builtin.import_tasks: cluster.yml
 
     - name: Configure the cluster
-      when: not (ansible_check_mode and (raftkv_adopted is changed or raftkv_created is changed or raftkv_identity.rc != 0))
-      block:
-        - name: Configure the members
-          ansible.builtin.import_tasks: members.yml
+      ansible.builtin.import_tasks: configure.yml
+      when: not (ansible_check_mode and (raftkv_context is changed or raftkv_created is changed))
 
-        - name: Create the tokens
-          ansible.builtin.import_tasks: tokens.yml
-          when: raftkv_tokens | length > 0
-
-        - name: Back up continuously
-          ansible.builtin.import_tasks: backup.yml
-          when: raftkv_backup_repository | length > 0
+    - name: Report the tasks that have failed
+      ansible.builtin.fail:
+        msg: "{{ failures | map(attribute='msg') | join('\n') }}"
+      vars:
+        failures: >-
+          {{ ([raftkv_repository, raftkv_new_repository, raftkv_schedule, raftkv_members, raftkv_placement, raftkv_config]
+              + raftkv_token_results.results | default([]))
+             | select('failed') | list }}
+      when: failures | length > 0

@@ -14,14 +14,17 @@ import java.util.regex.Pattern;
  * host {@code ops} as {@code deploy}.
  *
  * @param directory the controller's home directory
+ * @param adminHost the lab host that the inventory's {@code ops} connects to
  */
-record Playbook(Lab lab, Path directory) {
+record Playbook(Lab lab, Path directory, String adminHost, String inventoryFile) {
     private static final Path SOURCE = Lab.PROJECT.resolve("packaging/ansible");
     private static final Path PROGRAMS = Path.of(
             System.getProperty("raftkv.ansible", System.getProperty("user.home") + "/.cache/raftkv/ansible/bin"));
     private static final Pattern RECAP = Pattern.compile("(?m)^ops +: ok=\\d+ +changed=(\\d+)");
 
-    /** Runs the playbook, which must succeed, and returns the number of tasks that reported a change. */
+    Playbook(Lab lab, Path directory) { this(lab, directory, "ops", "inventory.yml"); }
+
+/** Runs the playbook, which must succeed, and returns the number of tasks that reported a change. */
     int changes(String... options) throws Exception {
         String log = succeed(options);
         Matcher recap = RECAP.matcher(log);
@@ -48,7 +51,7 @@ record Playbook(Lab lab, Path directory) {
     /** Runs a shell command on the admin host, which must succeed. */
     String onAdminHost(String command) throws Exception {
         return lab.require(
-                "exec", "lan", "ssh", "-n", "-F", lab.sshConfiguration().toString(), "ops", command);
+                "exec", "lan", "ssh", "-n", "-F", lab.sshConfiguration().toString(), adminHost, command);
     }
 
     /** Returns how often systemd has started the agent on each host. */
@@ -71,7 +74,7 @@ record Playbook(Lab lab, Path directory) {
         List<String> command = new ArrayList<>(List.of(
                 "ansible-playbook",
                 "site.yml",
-                "--inventory=inventory.yml",
+                "--inventory=" + inventoryFile, "--extra-vars=ansible_host=" + adminHost,
                 "--extra-vars=raftkv_ctl_package=" + Lab.built("raftkvctl_*_all.deb"),
                 "--extra-vars=raftkv_agent_package=" + Lab.built("raftkv-agent_*_amd64.deb")));
         command.addAll(List.of(options));
