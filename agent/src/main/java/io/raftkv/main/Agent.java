@@ -3,12 +3,14 @@ package io.raftkv.main;
 import io.raftkv.api.cluster.PlacementStep;
 import io.raftkv.api.cluster.VoterSwap;
 import io.raftkv.api.history.HistoryEvent;
+import io.raftkv.api.node.RequestLimits;
 import io.raftkv.api.node.VersionResponse;
 import io.raftkv.auth.Authenticator;
 import io.raftkv.auth.JwtCodec;
 import io.raftkv.auth.TokenLookup;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.EtcdConfig;
+import io.raftkv.config.LimitsConfig;
 import io.raftkv.config.LoadedConfig;
 import io.raftkv.config.MemoryBudget;
 import io.raftkv.config.Secret;
@@ -24,6 +26,7 @@ import io.raftkv.http.connection.PortCertificateMonitor;
 import io.raftkv.http.server.EndpointServices;
 import io.raftkv.http.server.HttpServer;
 import io.raftkv.http.server.InitEndpoint;
+import io.raftkv.http.server.JettySetup;
 import io.raftkv.http.server.StartupServer;
 import io.raftkv.metrics.Metrics;
 import io.raftkv.metrics.SnapshotTrigger;
@@ -141,7 +144,7 @@ record Agent(
                         options, certificates.raft(), config.raft().tls().plain()),
                 contacts,
                 new MetricsNodeListener(metrics, historyRecorder),
-                version(self, build),
+                version(self, build, config.limits()),
                 onFatalError);
         caughtUp.set(node.tokenLookup()::isCaughtUp);
         HttpServer http = HttpServer.start(
@@ -289,7 +292,9 @@ record Agent(
         return secrets.stream().map(Secret::value).toList();
     }
 
-    private static VersionResponse version(NodeIdentity self, BuildInfo build) {
+    private static VersionResponse version(NodeIdentity self, BuildInfo build, LimitsConfig limits) {
+        long bodyBytesMax = JettySetup.bodyBytesMax(
+                limits.maxRequestSizeBytes(), Runtime.getRuntime().maxMemory());
         return new VersionResponse(
                 build.version(),
                 build.revision(),
@@ -299,7 +304,8 @@ record Agent(
                 self.clusterId().toString(),
                 self.epoch(),
                 BuildInfo.FORMATS,
-                BuildInfo.OLDEST_READABLE_FORMATS);
+                BuildInfo.OLDEST_READABLE_FORMATS,
+                new RequestLimits(limits.maxKeySizeBytes(), bodyBytesMax));
     }
 
     /** Records the node's background activity as metrics and node history events. */

@@ -71,7 +71,16 @@ public final class FakeNode implements NodeService {
     @Override
     public VersionResponse version() {
         return new VersionResponse(
-                "1.0.0", "abc", "sofajraft/1.4.1", "17", "node1", "c0ffee", 1, Map.of("wal", 1), Map.of("wal", 1));
+                "1.0.0",
+                "abc",
+                "sofajraft/1.4.1",
+                "17",
+                "node1",
+                "c0ffee",
+                1,
+                Map.of("wal", 1),
+                Map.of("wal", 1),
+                null);
     }
 
     @Override

@@ -16,6 +16,7 @@ final class EnvironmentVariableHelp {
         variables.put("RAFTKVCTL_TIMEOUT", "Default for --timeout.");
         variables.put("RAFTKVCTL_TOKEN", "The bearer token. RAFTKVCTL_TOKEN_FILE is safer.");
         variables.put("RAFTKVCTL_TOKEN_FILE", "Default for --token-file.");
+        variables.put("RAFTKVCTL_CA", "Default for --ca.");
         variables.put("RAFTKVCTL_REPO", "Default for --repo.");
         variables.put("RAFTKVCTL_KEY_FILE", "Default for --key-file.");
         variables.put("RAFTKVCTL_PASSPHRASE_FILE", "Default for --passphrase-file.");

@@ -23,6 +23,7 @@ public enum ExitCode {
     NO_ROOM(18, "not enough disk space; nothing was changed"),
     NOT_WRITABLE(19, "the destination is not writable; nothing was changed"),
     NOT_COVERED(20, "no backup covers that index or time; nothing was changed"),
+    DIFFERENT(21, "a dry run with --exit-code found changes to make"),
     INTERRUPTED(130, "interrupted by Ctrl-C");
 
     private final int value;

@@ -51,7 +51,7 @@ final class ExitCodeTest {
     void shouldKeepDocumentedExitCodes() {
         assertThat(ExitCode.values())
                 .extracting(ExitCode::value)
-                .containsExactly(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 130);
+                .containsExactly(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 130);
     }
 
     @Test

@@ -24,7 +24,7 @@ final class JoinProbeTest {
     private static final String URL = "http://node2:8080";
     private static final PeerHello HELLO = HelloFixture.from("node2").hello();
     private static final VersionResponse VERSION =
-            new VersionResponse("2.0", null, null, null, "node2", "c", 1, Map.of(), null);
+            new VersionResponse("2.0", null, null, null, "node2", "c", 1, Map.of(), null, null);
 
     private final JoinProbe disconnected = new JoinProbe(PeerClient.DISABLED, () -> HELLO);
 

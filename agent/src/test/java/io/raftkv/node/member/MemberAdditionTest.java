@@ -305,7 +305,7 @@ final class MemberAdditionTest {
     }
 
     private static FakeAgents agent(String id, String clusterId) {
-        VersionResponse version = new VersionResponse("test", null, null, null, id, clusterId, 1, Map.of(), null);
+        VersionResponse version = new VersionResponse("test", null, null, null, id, clusterId, 1, Map.of(), null, null);
         return new FakeAgents(Optional.of(version), Optional.empty(), false);
     }
 

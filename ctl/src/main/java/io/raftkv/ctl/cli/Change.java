@@ -30,6 +30,7 @@ public final class Change {
     private final Consent consent;
     private final Action<ExitCode> action;
     private Action<ExitCode> preview;
+    private Action<ExitCode> previewCheck = () -> ExitCode.OK;
     private Runnable cleanUp = () -> {};
     private Optional<Runnable> sideTask = Optional.empty();
     private Optional<CtlException> refusal = Optional.empty();
@@ -124,6 +125,12 @@ public final class Change {
         return preview(none(invocation, replacement).action);
     }
 
+    /** Sets a check that follows a successful dry run's output, and chooses the exit code. */
+    public Change afterPreview(Action<ExitCode> check) {
+        previewCheck = check;
+        return this;
+    }
+
     /** Sets the task that undoes the preparation if the action does not start, such as removing a copied package. */
     public Change unlessConfirmed(Runnable task) {
         cleanUp = task;
@@ -181,6 +188,6 @@ public final class Change {
         invocation.warnIfContextOutdated();
         ExitCode code = (preview != null ? preview : none(invocation, shown.report()).action).run();
         invocation.info("DRY RUN: nothing changed");
-        return code;
+        return code == ExitCode.OK ? previewCheck.run() : code;
     }
 }

@@ -40,6 +40,7 @@ public final class GlobalOptions implements Cloneable {
     static final String ENDPOINTS_OPTION = "--endpoints";
 
     private static final String ENDPOINTS_VARIABLE = "RAFTKVCTL_ENDPOINTS";
+    private static final String CA_VARIABLE = "RAFTKVCTL_CA";
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
     @Option(
@@ -251,12 +252,9 @@ public final class GlobalOptions implements Cloneable {
             variables.put("RAFTKVCTL_CONFIG", configFile.toAbsolutePath().toString());
         }
         if (tokenFile != null) {
-            variables.put("RAFTKVCTL_TOKEN_FILE", tokenFile.toAbsolutePath().toString());
-        }
-        if (caFile != null) {
-            variables.put("RAFTKVCTL_CA", caFile.toAbsolutePath().toString());
-        }
-        return variables;
+            variables.put("RAFTKVCTL_TOKEN_FILE", tokenFile.toAbsolutePath().toString()); }
+if (caFile != null) { variables.put(CA_VARIABLE, caFile.toAbsolutePath().toString()); }
+return variables;
     }
 
     public ContextStore contextStore(Map<String, String> environment) {
@@ -270,11 +268,9 @@ public final class GlobalOptions implements Cloneable {
      */
     Context context(Map<String, String> environment) {
         Context chosen = chosenContext(environment);
-        Optional<Path> ca = Optional.ofNullable(environment.get("RAFTKVCTL_CA"))
-                .filter(file -> !file.isBlank())
-                .map(TildeExpander::of);
-        ClientTlsFiles fromEnvironment = new ClientTlsFiles(ca, Optional.empty(), Optional.empty());
-        return chosen.withTls(explicitTls().or(fromEnvironment).or(chosen.tls()));
+        Optional<Path> ca = Optional.of(environment.getOrDefault(CA_VARIABLE, "")).filter(file -> !file.isBlank()).map(TildeExpander::of);
+ClientTlsFiles fromEnvironment = new ClientTlsFiles(ca, Optional.empty(), Optional.empty());
+return chosen.withTls(explicitTls().or(fromEnvironment).or(chosen.tls()));
     }
 
     /** Resolves a command's context again, even if the user has selected another context since. */

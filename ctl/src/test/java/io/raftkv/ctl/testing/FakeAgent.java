@@ -37,6 +37,7 @@ import io.raftkv.api.node.HealthResponse;
 import io.raftkv.api.node.NodeStats;
 import io.raftkv.api.node.RaftStats;
 import io.raftkv.api.node.ReportedSetting;
+import io.raftkv.api.node.RequestLimits;
 import io.raftkv.api.node.SnapshotResponse;
 import io.raftkv.api.node.SnapshotStats;
 import io.raftkv.api.node.StatsResponse;
@@ -72,6 +73,7 @@ public final class FakeAgent {
     private final Queue<ErrorCode> failures = new ArrayDeque<>();
     private final Queue<String> requests = new ConcurrentLinkedQueue<>();
     private final Map<String, ReportedSetting> settings = new ConcurrentSkipListMap<>();
+    private volatile RequestLimits limits = new RequestLimits(4 << 10, 1 << 20);
     private volatile String configFile;
     private volatile String advertised;
     private volatile List<String> reasons = List.of();
@@ -351,7 +353,8 @@ public final class FakeAgent {
                         cluster.clusterId,
                         epoch,
                         Map.of("wal", 1, "command", cluster.commandFormat),
-                        null);
+                        null,
+                        limits);
             case "/cluster/leader" ->
                 new LeaderResponse(cluster.leader, state(), cluster.leader + ":7000", null, cluster.term);
             case "/cluster/nodes" -> frozenMembers == null ? nodes() : frozenMembers;
@@ -393,6 +396,11 @@ public final class FakeAgent {
     /** Sets a configuration value, which the agent reports as coming from {@code source}. */
     public void configure(String key, String value, String source, boolean perNode) {
         settings.put(key, new ReportedSetting(key, value, source, source + " of " + id, perNode));
+    }
+
+    /** Sets the limits that {@code /version} reports, or {@code null} to behave like version 1.6.0. */
+    public void limits(RequestLimits reported) {
+        limits = reported;
     }
 
     public void configFile(String path) {

@@ -39,7 +39,10 @@ public final class InterceptedCluster implements AutoCloseable {
     public enum Fate {
         SERVED,
         KILLED_BEFORE,
-        KILLED_AFTER
+        KILLED_AFTER,
+        /** Only this request is lost, as in an election. */
+        REQUEST_LOST,
+        RESPONSE_LOST
     }
 
     public final FakeCluster fake;
@@ -149,14 +152,14 @@ public final class InterceptedCluster implements AutoCloseable {
                             ? interceptor.apply(method + " " + path)
                             : Fate.SERVED;
             killed = fate == Fate.KILLED_BEFORE || fate == Fate.KILLED_AFTER;
-            if (fate == Fate.KILLED_BEFORE) {
+            if (fate == Fate.KILLED_BEFORE || fate == Fate.REQUEST_LOST) {
                 return;
             }
             HttpURLConnection agent = send(exchange, body);
             int status = agent.getResponseCode();
             try (InputStream in = status < 400 ? agent.getInputStream() : agent.getErrorStream()) {
                 byte[] response = in.readAllBytes();
-                if (fate != Fate.KILLED_AFTER) {
+                if (fate == Fate.SERVED) {
                     agent.getHeaderFields().keySet().stream()
                             .filter(name -> name != null && name.matches("(?i)etag|x-.*"))
                             .forEach(name -> exchange.getResponseHeaders().set(name, agent.getHeaderField(name)));

@@ -249,12 +249,11 @@ public record ClusterStatus(
                                 && (node.id().equals(leader) || (node.lag() != null && node.lag() <= lagMax)));
     }
 
-    /** Throws if agents respond, but none belongs to the context's cluster, or if a local TLS file is unusable. */
-    public void requireOwnCluster() {
-        for (NodeStatus node : nodes) {
-            if (node.refusal() instanceof OtherClusterException || node.refusal() instanceof TlsSetupException) {
-                throw node.refusal();
-            }
-        }
-    }
+/** Throws if agents respond, but none belongs to the context's cluster, or if a local TLS file is unusable. */
+public void requireOwnCluster() { rethrow(OtherClusterException.class); requireUsableTlsFiles(); }
+
+public void requireUsableTlsFiles() { rethrow(TlsSetupException.class); }
+
+private void rethrow(Class<? extends CtlException> kind) {
+for (NodeStatus node : nodes) { if (kind.isInstance(node.refusal())) { throw node.refusal(); } } }
 }

@@ -74,6 +74,11 @@ public record Context(
                 Optional.empty());
     }
 
+    /** Returns the name for messages, which is the address if the context is not stored. */
+    public String displayName() {
+        return name.equals(AD_HOC_NAME) ? String.join(",", endpoints) : name;
+    }
+
     public Context withEndpoints(List<String> urls) {
         return new Context(name, isProtected, clusterId, urls, tokenFile, tls, nodes, prometheus);
     }

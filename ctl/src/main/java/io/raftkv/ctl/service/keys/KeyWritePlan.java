@@ -215,7 +215,7 @@ public final class KeyWritePlan {
         for (String line : Files.readAllLines(file)) {
             changes.add(parse(Json.mapper().readTree(line)));
         }
-        if (new ChangeWriter(cluster, written -> {}).succeeds(() -> KeyWrite.sendBatch(cluster, changes))) {
+        if (new ConditionalRequest(cluster, changes, () -> KeyWrite.sendBatch(cluster, changes)).send()) {
             return new KeyWriteResult(count(kind -> true), KeyListPreview.NONE);
         }
         KeyListPreview outdated = KeyListPreview.NONE;
@@ -254,7 +254,7 @@ public final class KeyWritePlan {
             Runnable request = change.deletes()
                     ? () -> KeyWrite.sendBatch(cluster, List.of(change))
                     : () -> revision.set(change.sendPut(cluster));
-            if (!succeeds(request)) {
+            if (!succeeds(List.of(change), request)) {
                 skipped = skipped.with(change.record().key());
                 return;
             }
@@ -267,7 +267,7 @@ public final class KeyWritePlan {
 
         private boolean batchSucceeds(List<KeyWrite> changes) {
             try {
-                return succeeds(() -> KeyWrite.sendBatch(cluster, changes));
+                return succeeds(changes, () -> KeyWrite.sendBatch(cluster, changes));
             } catch (AgentException e) {
                 if (e.errorCode() == ErrorCode.TOO_LARGE) {
                     return false;
@@ -276,17 +276,9 @@ public final class KeyWritePlan {
             }
         }
 
-        private boolean succeeds(Runnable request) {
+        private boolean succeeds(List<KeyWrite> changes, Runnable request) {
             beforeEach.accept(count);
-            try {
-                request.run();
-                return true;
-            } catch (AgentException e) {
-                if (e.errorCode() == ErrorCode.CONDITION_FAILED) {
-                    return false;
-                }
-                throw e;
-            }
+            return new ConditionalRequest(cluster, changes, request).send();
         }
     }
 }

@@ -22,7 +22,7 @@ final class UpgradePreflightTest {
     private static final Map<String, Integer> INITIAL = Map.of("command", 1, "placement", 1);
     private static final Map<String, Integer> NESTING = Map.of("command", 5);
     private static final VersionResponse NODE =
-            new VersionResponse("2.0.0", "b", "", "17", "node1", "", 1, NESTING, INITIAL);
+            new VersionResponse("2.0.0", "b", "", "17", "node1", "", 1, NESTING, INITIAL, null);
 
     private final Map<String, String> unreadable = new TreeMap<>();
 

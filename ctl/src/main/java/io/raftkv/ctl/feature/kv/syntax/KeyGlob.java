@@ -6,7 +6,7 @@ import io.raftkv.ctl.base.output.CtlException;
 
 /** A glob that matches a whole path or key, or only its last segment. */
 public final class KeyGlob {
-    private static final Pattern TOKEN = Pattern.compile("(?s)\\*\\*|\\\\.|\\[[^]]+]|.");
+    private static final Pattern TOKEN = Pattern.compile("(?s)\\*\\*/|\\*\\*|\\\\.|\\[[^]]+]|.");
 
     private final Pattern pattern;
 
@@ -18,6 +18,7 @@ public final class KeyGlob {
             String token = tokens.group();
             regex.append(
                     switch (token) {
+                        case "**/" -> startsSegment(glob, tokens.start()) ? "(?:.*/)?" : ".*/";
                         case "**" -> ".*";
                         case "*" -> "[^/]*";
                         case "?" -> "[^/]";
@@ -37,6 +38,10 @@ public final class KeyGlob {
             throw invalid(option, "{");
         }
         pattern = LinearRegex.compile(option, regex.toString());
+    }
+
+    private static boolean startsSegment(String glob, int index) {
+        return index == 0 || "/{,".indexOf(glob.charAt(index - 1)) >= 0;
     }
 
     /** A negated class excludes the slash, as a range so that a dash after it is literal. */

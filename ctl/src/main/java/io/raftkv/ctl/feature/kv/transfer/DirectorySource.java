@@ -4,21 +4,19 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Hazard;
 import io.raftkv.ctl.base.output.HumanSize;
-import io.raftkv.ctl.feature.kv.syntax.KeyGlob;
 import io.raftkv.ctl.service.keys.KeyWrite;
 import io.raftkv.disk.TextFileReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Reads records from a directory tree. Each key is the prefix plus a file's relative path, and its value is the file's
@@ -26,83 +24,109 @@ import java.util.regex.Pattern;
  * link.
  */
 final class DirectorySource implements RecordSource {
-    private static final Pattern IGNORED_FILES =
-            Pattern.compile("\\.DS_Store|Thumbs\\.db|desktop\\.ini|\\.~lock\\..*#|\\..+\\.sw[a-p]|.+~|#.+#|\\._.+");
-
-    private static final String GIT = ".git";
-    /** Emacs locks a file with a dangling link. */
-    private static final String EMACS_LOCK_PREFIX = ".#";
-
     private record SourceFile(Path file, String key) {}
 
+    private final Path root;
+    private final String prefix;
+    private final FileSelection selection;
+    private final boolean prune;
+    private final boolean skipLinks;
     private final List<SourceFile> files = new ArrayList<>();
     private final List<String> skipped = new ArrayList<>();
     private long totalBytes;
     private int position;
 
     /**
-     * @param include a glob that a file's name or relative path must match, or empty for all files
      * @param prune whether the keys that have no file will be deleted
      * @param skipLinks whether to skip a file instead of refusing it, unless {@code prune} would delete its key
      * @throws CtlException if any file cannot be imported, before anything is written
      */
-    public DirectorySource(Path directory, String prefix, Optional<KeyGlob> include, boolean prune, boolean skipLinks)
+    public DirectorySource(Path directory, String prefix, FileSelection selection, boolean prune, boolean skipLinks)
             throws IOException {
-        Path root = directory.toRealPath();
+        this.root = directory.toRealPath();
+        this.prefix = prefix;
+        this.selection = selection;
+        this.prune = prune;
+        this.skipLinks = skipLinks;
         if (!Files.isDirectory(root)) {
             throw new NotDirectoryException(directory.toString());
         }
-        Files.walkFileTree(root, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult preVisitDirectory(Path each, BasicFileAttributes attributes) {
-                return prune && each.endsWith(GIT) ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                Path relative = root.relativize(file);
-                String name = file.getFileName().toString();
-                boolean included = include.isEmpty() || include.get().matches(relative.toString());
-                // A linked directory may contain included files, even if its own name does not match.
-                if ((prune && name.equals(GIT)) || !(included || Files.isDirectory(file))) {
-                    return FileVisitResult.CONTINUE;
-                }
-                if ((prune || include.isEmpty()) && IGNORED_FILES.matcher(name).matches()) {
-                    skipped.add(relative + ": created by a file manager or an editor"
-                            + (prune ? "" : "; use --include to import it"));
-                } else if (attributes.isRegularFile()) {
-                    add(file, prefix + FileNameDecoder.relativeName(root, file), attributes.size());
-                } else {
-                    Optional<Path> target = name.startsWith(EMACS_LOCK_PREFIX)
-                            ? Optional.empty()
-                            : linkTarget(root, file, prune, skipLinks);
-                    if (target.isPresent()) {
-                        add(target.get(), prefix + FileNameDecoder.relativeName(root, file), Files.size(target.get()));
-                    } else {
-                        skipped.add(relative + ": not a regular file");
-                    }
-                }
-                return FileVisitResult.CONTINUE;
-            }
-        });
+        for (Path parent = root.getParent(); parent != null; parent = parent.getParent()) {
+            checkSubmodules(parent);
+        }
+        walk(root);
         files.sort((one, other) -> one.key().compareTo(other.key()));
     }
 
-    private void add(Path file, String key, long bytes) {
-        check(file, bytes);
-        files.add(new SourceFile(file, key));
+    private void walk(Path directory) throws IOException {
+        checkSubmodules(directory);
+        List<Path> entries;
+        try (Stream<Path> listed = Files.list(directory)) {
+            entries =
+                    listed.filter(entry -> !selection.excludes(relative(entry))).toList();
+        }
+        for (Path entry : entries) {
+            BasicFileAttributes attributes =
+                    Files.readAttributes(entry, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+            boolean linksToDirectory = attributes.isSymbolicLink() && Files.isDirectory(entry);
+            if (attributes.isDirectory() || (linksToDirectory && isVolumeLink(entry))) {
+                walk(entry);
+            } else if (linksToDirectory || selection.includes(relative(entry))) {
+                // A linked directory may contain included files, even if its own name does not match.
+                visit(entry, attributes);
+            }
+        }
+    }
+
+    private void visit(Path file, BasicFileAttributes attributes) throws IOException {
+        if (FileSelection.isTemporary(relative(file))) {
+            skipped.add(relative(file) + ": created by a file manager or an editor");
+            return;
+        }
+        Optional<Path> content = attributes.isRegularFile() ? Optional.of(file) : linkTarget(file);
+        if (content.isEmpty()) {
+            skipped.add(relative(file) + ": not a regular file");
+            return;
+        }
+        String key = prefix + FileNameDecoder.relativeName(root, file);
+        long bytes = Files.size(content.get());
+        check(content.get(), bytes);
+        GitCheckout.requireContent(content.get());
+        files.add(new SourceFile(content.get(), key));
         totalBytes += bytes;
     }
 
+    private String relative(Path file) {
+        return root.relativize(file).toString();
+    }
+
+    private void checkSubmodules(Path directory) throws IOException {
+        for (Path submodule : GitCheckout.submodules(directory)) {
+            if (submodule.startsWith(root) && !selection.excludes(relative(submodule))) {
+                GitCheckout.requireCheckedOut(submodule);
+            }
+        }
+    }
+
+    /** Returns whether a link leads into the current version of the Kubernetes volume that contains it. */
+    private static boolean isVolumeLink(Path link) throws IOException {
+        Path volume = link.getParent().toRealPath();
+        Path target = volume.relativize(link.toRealPath());
+        return target.getNameCount() == 2
+                && FileSelection.VOLUME_VERSION
+                        .matcher(target.getName(0).toString())
+                        .matches();
+    }
+
     /** Refuses a target outside the tree, with which a commit could publish any file of the machine that imports it. */
-    private static Optional<Path> linkTarget(Path root, Path file, boolean prune, boolean skipLinks)
-            throws IOException {
+    private Optional<Path> linkTarget(Path file) throws IOException {
         String problem = "is not a regular file";
         if (Files.isSymbolicLink(file)) {
             problem = "is a symbolic link to " + Files.readSymbolicLink(file) + ", which ";
             if (Files.isRegularFile(file)) {
                 Path target = file.toRealPath();
-                if (target.startsWith(root) && !("/" + root.relativize(target)).contains("/" + GIT + "/")) {
+                if (target.startsWith(root)
+                        && !("/" + root.relativize(target)).contains("/" + GitCheckout.METADATA + "/")) {
                     return Optional.of(target);
                 }
                 problem += "is outside the imported files";
@@ -113,7 +137,7 @@ final class DirectorySource implements RecordSource {
         if (skipLinks && !prune) {
             return Optional.empty();
         }
-        String remedy = "nothing was written; remove it, or import a copy of the tree without links (cp -rL)";
+        String remedy = "nothing was written; replace it with a regular file or directory, or skip it with --exclude";
         throw prune
                 ? CtlException.usage(file + " " + problem, remedy)
                 : Hazard.INCOMPLETE.refusal(ExitCode.USAGE, file + " " + problem, remedy);
@@ -124,16 +148,17 @@ final class DirectorySource implements RecordSource {
             throw CtlException.usage(
                     file + " is " + HumanSize.format(bytes) + ", but the limit for a value is "
                             + HumanSize.format(KeyWrite.VALUE_BYTES_MAX),
-                    "nothing was written; move the file elsewhere, or select other files with --include");
+                    "nothing was written; move the file elsewhere, or skip it with --exclude");
         }
         if (!Files.isReadable(file)) {
             throw CtlException.usage(
                     "cannot read " + file + ": permission denied",
-                    "nothing was written; make the file readable, or select other files with --include");
+                    "nothing was written; make the file readable, or skip it with --exclude");
         }
     }
 
-    public int fileCount() {
+    @Override
+    public long count() {
         return files.size();
     }
 

@@ -136,6 +136,14 @@ public final class ExportDecoder {
         omittedByLimit = rest.path("more").asBoolean(false)
                 ? Math.max(1, rest.path("count").asLong(0) - records)
                 : 0;
+        if (omittedByLimit > 0 && options.prune()) {
+            throw CtlException.refused(
+                    describeOmitted() + "; --prune would delete the missing keys", SourceStoreKind.ETCD.exportAdvice());
+        }
+    }
+
+    private String describeOmitted() {
+        return keys(omittedByLimit, "is", "are") + " missing from the export, which was created with --limit";
     }
 
     /**
@@ -174,13 +182,7 @@ public final class ExportDecoder {
 
     private void checkCompleteness() {
         if (omittedByLimit > 0) {
-            String problem =
-                    keys(omittedByLimit, "is", "are") + " missing from the export, which was created with --limit";
-            if (options.prune()) {
-                throw CtlException.refused(
-                        problem + "; --prune would delete the missing keys", SourceStoreKind.ETCD.exportAdvice());
-            }
-            options.refuseUnlessAccepted(Hazard.INCOMPLETE, problem, SourceStoreKind.ETCD.exportAdvice());
+            options.refuseUnlessAccepted(Hazard.INCOMPLETE, describeOmitted(), SourceStoreKind.ETCD.exportAdvice());
         }
         if (withInvalidFlags > 0) {
             options.refuseUnlessAccepted(

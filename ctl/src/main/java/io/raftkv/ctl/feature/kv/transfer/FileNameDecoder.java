@@ -26,7 +26,7 @@ final class FileNameDecoder {
         return LosslessUtf8.decode(name)
                 .orElseThrow(() -> CtlException.usage(
                         "the file name " + escaped(name) + " is not UTF-8, so it cannot be a key",
-                        "nothing was written; rename the file, or select other files with --include"));
+                        "nothing was written; rename the file, or skip it with --exclude"));
     }
 
     private static int rootLength(Path root) {

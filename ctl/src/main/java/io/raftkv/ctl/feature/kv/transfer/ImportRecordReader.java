@@ -69,7 +69,7 @@ interface ImportRecordReader {
         }
         text.reset();
         if (first == '{' || first == '[') {
-            return new JsonRecordReader(name, text, linesBefore, new ExportDecoder(name, options));
+            return new JsonRecordReader(name, text, linesBefore, options);
         }
         if (from.isPresent()) {
             throw CtlException.usage(
@@ -81,6 +81,7 @@ interface ImportRecordReader {
                     "--lease-ttl applies only to etcd and Consul exports, and " + name + " is not JSON",
                     "in CSV, set TTLs with a " + KeyRecord.TTL + " column");
         }
+        options.checkLineFormat(name);
         return new CsvRecordReader(name, text, linesBefore);
     }
 
@@ -108,19 +109,21 @@ interface ImportRecordReader {
         private final BoundedRecordText text;
         private final JsonParser json;
         private final int linesBefore;
+        private final ImportFileOptions options;
         private final ExportDecoder records;
         private boolean inArray;
         private boolean inEtcdResponse;
         private long etcdRecordCount;
         private ObjectNode fieldsBeforeRecords;
 
-        private JsonRecordReader(String name, BoundedRecordText text, int linesBefore, ExportDecoder records)
+        private JsonRecordReader(String name, BoundedRecordText text, int linesBefore, ImportFileOptions options)
                 throws IOException {
             this.name = name;
             this.text = text;
             this.json = Json.mapper().getFactory().createParser(text).disable(JsonParser.Feature.AUTO_CLOSE_SOURCE);
             this.linesBefore = linesBefore;
-            this.records = records;
+            this.options = options;
+            this.records = new ExportDecoder(name, options);
         }
 
         @Override
@@ -134,6 +137,9 @@ interface ImportRecordReader {
                     text.startRecord();
                     JsonToken token = json.nextToken();
                     if (token == null) {
+                        if (json.getParsingContext().getEntryCount() > 1) {
+                            options.checkLineFormat(name);
+                        }
                         records.finish();
                         return null;
                     }
@@ -150,6 +156,9 @@ interface ImportRecordReader {
                     }
                     if (node == null) {
                         continue;
+                    }
+                    if (!inArray && !inEtcdResponse) {
+                        options.checkLineFormat(name);
                     }
                     // An etcd response has all of its records on one line.
                     origin = inEtcdResponse ? name + ": kvs[" + etcdRecordCount + "]" : name + ":" + line;

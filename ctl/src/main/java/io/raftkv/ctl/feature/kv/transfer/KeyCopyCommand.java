@@ -101,7 +101,9 @@ public abstract class KeyCopyCommand extends ChangeCommand {
         }
         String title = (move ? "Move " : "Copy ") + source + " to " + target;
         return update.toChange(
-                title, prefix && (move || overwrite), () -> update.write(acceptIncomplete, Optional::empty));
+                title,
+                prefix && (move || overwrite),
+                () -> update.write(invocation.client(), acceptIncomplete, Optional.empty(), () -> KeyListPreview.NONE));
     }
 
     private void checkArguments() {

@@ -1,5 +1,6 @@
 package io.raftkv.ctl.feature.kv.transfer;
 
+import io.raftkv.ctl.feature.kv.history.UndoRecorder;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.AgentClient;
@@ -48,12 +49,14 @@ final class KeyUpdate {
     private static final KeyDiffKind CREATE = KeyDiffKind.DELETED;
     private static final KeyDiffKind DELETE = KeyDiffKind.CREATED;
     private static final String REPEAT = "repeat the command to make the remaining changes";
+    private static final String UNDO = "or undo the writes as an admin: ";
 
     private final Invocation invocation;
     private final Optional<KeyDiffReport> diff;
     private final AtomicLong written = new AtomicLong();
     private KeyWritePlan writes;
     private KeyListPreview conflicts = KeyListPreview.NONE;
+    private KeyListPreview differing = KeyListPreview.NONE;
     private long unchanged;
     private boolean atomic;
 
@@ -68,6 +71,7 @@ final class KeyUpdate {
             KeyListPreview deleted,
             KeyListPreview conflicts,
             KeyListPreview ofSessions,
+            KeyListPreview differing,
             String undoCommand,
             List<?> diff) {}
 
@@ -120,6 +124,19 @@ final class KeyUpdate {
         return writes.count(kind -> true);
     }
 
+    KeyListPreview deletions() {
+        return writes.changed(DELETE);
+    }
+
+    /** Returns the exit code that the writes have if no key changes after the plan. */
+    ExitCode predictExitCode() {
+        if (conflicts.count() == 0) {
+            return ExitCode.OK;
+        }
+        invocation.warn("a session prevents writing " + conflicts.describe("conflicting"));
+        return count() == 0 ? ExitCode.REFUSED : ExitCode.PARTIAL;
+    }
+
     /**
      * @param destructive whether even an unprotected cluster needs confirmation
      * @param action calls {@link #write}
@@ -127,9 +144,12 @@ final class KeyUpdate {
     Change toChange(String title, boolean destructive, Change.Action<ExitCode> action) {
         List<String> remarks = new ArrayList<>();
         remarks.add(atomic ? "the change is atomic" : "the change is not atomic, because it does not fit one batch");
+        if (invocation.isDryRun()) {
+            remarks.addAll(unchangedLine());
+        }
         remarks.addAll(skippedLines());
         Plan plan = new Plan(
-                title + " in " + invocation.context().name(), writeLines("create", "change", "delete"), remarks);
+                title + " in " + invocation.context().displayName(), writeLines("create", "change", "delete"), remarks);
         Consent consent = destructive ? Consent.IRREVERSIBLE : Consent.IF_PROTECTED.showingConsequences();
         Change change = Change.printing(invocation, count() == 0 ? Plan.NONE : plan, consent, action);
         CommandReport planned = report(count() > 0, Optional.empty());
@@ -147,35 +167,48 @@ final class KeyUpdate {
 
     /**
      * @param maySplit whether a change that was planned as atomic may be split if the agent rejects its batch
-     * @param undoCommand called after the writes, if there were any
+     * @param recorder empty if the command offers no undo
+     * @param verification called after all planned writes have succeeded, and returns the keys that are still wrong
      */
-    ExitCode write(boolean maySplit, Supplier<Optional<String>> undoCommand) throws IOException {
+    ExitCode write(
+            AgentClient client,
+            boolean maySplit,
+            Optional<UndoRecorder> recorder, Supplier<KeyListPreview> verification)
+            throws IOException {
         Supplier<String> state = () -> written + " of " + count() + " planned keys were written";
         KeyWriteResult result;
         try (ProgressBar progress = invocation.output().waiting("write " + count() + " keys");
                 InterruptHook ignored = InterruptHook.withMessage(
-                        invocation.output(), () -> "interrupted: at least " + state.get() + "; " + REPEAT)) {
-            result = send(invocation.client(), progress, maySplit);
+                        invocation.output(), () -> "interrupted: at least " + state.get() + "; " + REPEAT + recorder.flatMap(UndoRecorder::openEndedUndoCommand).map(command -> ", " + UNDO + command).orElse(""))) {
+            result = send(client, progress, maySplit);
+            written.set(result.count());
+            if (result.count() > 0 && result.count() == count()) {
+                differing = verification.get();
+            }
         } catch (CtlException e) {
-            throw written.get() == 0
+            CtlException failure = written.get() == 0
                     ? e
                     : new CtlException(
                             ExitCode.PARTIAL,
                             "at least " + state.get() + ": " + e.getMessage(),
                             "fix the cause, and " + REPEAT,
                             e);
+            if (written.get() > 0 || e.exitCode() == ExitCode.TIMEOUT) {
+                recorder.flatMap(UndoRecorder::undoCommand).ifPresent(command -> failure.addRemedy(UNDO + command));
+            }
+            throw failure;
         }
-        written.set(result.count());
-        boolean complete = result.count() == count() && conflicts.count() == 0;
+        boolean complete = result.count() == count() && conflicts.count() == 0 && differing.count() == 0;
         List<String> lines =
                 result.count() == count() ? writeLines("created", "changed", "deleted") : List.of(state.get());
         conflicts = new KeyListPreview(
                 conflicts.count() + result.leftAlone().count(),
                 Stream.concat(result.leftAlone().shown().stream(), conflicts.shown().stream())
                         .toList());
-        Optional<String> undo = result.count() == 0 ? Optional.empty() : undoCommand.get();
+        Optional<String> undo = result.count() == 0 ? Optional.empty() : recorder.flatMap(UndoRecorder::undoCommand);
         CommandReport report = report(result.count() > 0, undo).name(written.toString());
         (lines.isEmpty() ? List.of("nothing was written") : lines).forEach(report::line);
+        unchangedLine().forEach(report::line);
         skippedLines().forEach(report::line);
         undo.ifPresent(command -> report.line("to undo all changes to the prefix during this import, as an admin:")
                 .line("  " + command)
@@ -220,13 +253,15 @@ final class KeyUpdate {
         return lines;
     }
 
+    private List<String> unchangedLine() {
+        return unchanged == 0 ? List.of() : List.of("keys that are already up to date: " + unchanged);
+    }
+
     private List<String> skippedLines() {
         List<String> lines = new ArrayList<>();
-        if (unchanged > 0) {
-            lines.add("keys that are already up to date: " + unchanged);
-        }
         writes.sessionKeys().addLine(lines, "left alone to protect locks: ", "session");
         conflicts.addLine(lines, "left alone because of a session or a concurrent change: ", "conflicting");
+        differing.addLine(lines, "another client has made the prefix differ from the source: ", "differing");
         return lines;
     }
 
@@ -241,6 +276,7 @@ final class KeyUpdate {
                 writes.changed(DELETE),
                 conflicts,
                 writes.sessionKeys(),
+                differing,
                 undoCommand.orElse(null),
                 diff.map(KeyDiffReport::differences).orElse(null));
         return CommandReport.of("KeysUpdated", data);

@@ -16,13 +16,13 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.SetupCommand;
 import io.raftkv.ctl.feature.kv.syntax.ExpiryFormat;
 import io.raftkv.ctl.feature.kv.syntax.KeyArgument;
-import io.raftkv.ctl.feature.kv.syntax.KeyGlob;
 import io.raftkv.ctl.feature.kv.syntax.TtlOption;
 import io.raftkv.ctl.service.keys.KeyRecord;
 import io.raftkv.ctl.service.keys.KeyWrite;
 import io.raftkv.disk.UserPath;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,16 +48,17 @@ import picocli.CommandLine.Parameters;
                     + " session are skipped. Keys with an etcd lease or a Consul session need --skip-leased,"
                     + " --lease-ttl or --drop-ttl.",
             "The JSON field 'flags' needs the Consul API ('raftkvctl consul enable'). With --dir, symbolic links must"
-                    + " lead to files in the directory.",
+                    + " lead to files in the directory, '.git' and editors' temporary files are skipped, and a"
+                    + " checkout with a missing submodule, a Git LFS pointer or a locked git-crypt file is refused.",
             "The format of the whole input is validated before anything is written. --dry-run also lists"
-                    + " keys that exceed the cluster's size limits, and exits with code 3 if there are any."
-                    + " Without the admin role, it can only warn about keys that exceed the default limits.",
+                    + " keys that exceed the cluster's size limits, and exits with code 3 if there are any.",
             "An import is safe to repeat, because it sets each key to the same value again. A key that a session"
                     + " holds is left alone, and counts as failed if it differs from the input.",
             "With --prune, the keys under --prefix become equal to the source, which must not be empty. A key is written"
-                    + " only if its value, flags or presence of a TTL differ. Keys that a session holds, or that"
-                    + " --include does not match, are never deleted. With --dir, '.git' and editors' backup files are"
-                    + " skipped.",
+                    + " only if its value, flags or presence of a TTL differ. Keys that a session holds, or whose"
+                    + " files would be skipped, are never deleted. A pipe must contain one JSON array or etcd response,"
+                    + " because other formats do not show whether they are complete. After writing, the command"
+                    + " lists the keys again, and exits with code 3 if they differ from the source.",
             KeyWrite.VALUE_LIMIT_HELP
                     + " A JSON or CSV record is limited to half of that, and to 20 million characters.",
             KeyUpdate.HELP,
@@ -98,11 +99,27 @@ public final class KvImportCommand extends SetupCommand {
     @Option(names = "--diff", description = "With --prune and --dry-run, show a unified diff of each value.")
     private boolean diff;
 
+    @Option(names = "--exit-code", description = "With --prune and --dry-run, exit with code 21 if a key would change.")
+    private boolean exitOnDrift;
+
+    @Option(
+            names = "--max-delete",
+            paramLabel = "N",
+            description = "With --prune, refuse to delete more than N keys (default: half of the selected keys, but at"
+                    + " least 10).")
+    private Long deletionsMax;
+
     @Option(
             names = "--include",
             paramLabel = "GLOB",
             description = "With --dir, import only matching files, such as '*.pom'.")
     private String include;
+
+    @Option(
+            names = "--exclude",
+            paramLabel = "GLOB",
+            description = "With --dir, skip matching files and directories, and keep their keys. Can be repeated.")
+    private List<String> excludes = new ArrayList<>();
 
     @Option(
             names = "--from",
@@ -150,8 +167,51 @@ public final class KvImportCommand extends SetupCommand {
 
     @Override
     protected Change prepare(Invocation invocation) throws IOException {
-        if (diff && !(prune && isDryRun())) {
-            throw CtlException.usage("--diff needs --prune and --dry-run");
+        checkOptions();
+        RecordSource source = hold(source(invocation));
+        if (source instanceof ValidatedImportFile checked) {
+            checked.warnings().forEach(invocation::warn);
+        }
+        if (isDryRun() || prune) {
+            source.skipped().forEach(reason -> invocation.warn("skipped " + reason));
+        }
+        if (source.count() == 0) {
+            String problem = include == null ? name() + " has no keys" : "no file in " + name() + " matches " + include;
+            if (prune) {
+                throw CtlException.usage(
+                        problem + ", so --prune would only delete keys",
+                        "check the source; to delete all keys with a prefix, use raftkvctl kv delete --prefix");
+            }
+            if (include != null) {
+                throw CtlException.usage(problem, "check the glob, which matches a file's name or relative path");
+            }
+            invocation.warn(problem);
+        }
+        boolean withFlags =
+                source instanceof ValidatedImportFile checked && checkFlags(invocation, checked.flaggedKeys());
+        if (prune) {
+            return sync(invocation, source, withFlags);
+        }
+        List<String> consequences = new ArrayList<>();
+        consequences.add(
+                "existing keys are " + (skipExisting ? "skipped" : "overwritten, unless a session holds them"));
+        if (source instanceof ValidatedImportFile checked && checked.ttlKeys() > 0) {
+            consequences.add(ExpiryFormat.keys(checked.ttlKeys(), "gets", "get") + " a TTL, counted from the import");
+        }
+        Plan plan = new Plan(
+                "Import into " + invocation.context().displayName(),
+                List.of("write the contents of " + name() + contents(source)),
+                consequences);
+        return Change.printing(invocation, plan, Consent.IF_PROTECTED, () -> write(invocation, source, withFlags))
+                .afterPreview(() -> checkSizes(invocation, source));
+    }
+
+    private void checkOptions() {
+        if ((diff || exitOnDrift) && !(prune && isDryRun())) {
+            throw CtlException.usage((diff ? "--diff" : "--exit-code") + " needs --prune and --dry-run");
+        }
+        if (deletionsMax != null && (!prune || deletionsMax < 0)) {
+            throw CtlException.usage("--max-delete needs --prune, and must not be negative");
         }
         if (prune && (skipExisting || skipLeased)) {
             throw CtlException.usage("--skip-existing and --skip-leased cannot be combined with --prune");
@@ -162,45 +222,22 @@ public final class KvImportCommand extends SetupCommand {
         if (prune) {
             KeyArgument.requireDelimitedPrefix(prefix);
         }
-        RecordSource source = hold(source(invocation));
-        if (source instanceof ValidatedImportFile checked) {
-            checked.warnings().forEach(invocation::warn);
-        }
-        if (isDryRun() || prune) {
-            source.skipped().forEach(reason -> invocation.warn("skipped " + reason));
-        }
-        if (count(source) == 0) {
-            String problem = include == null ? name() + " has no keys" : "no file in " + name() + " matches " + include;
-            if (prune) {
-                throw CtlException.usage(
-                        problem + ", so --prune would only delete keys",
-                        "check the source; to delete all keys with a prefix, use raftkvctl kv delete --prefix");
-            }
-            invocation.warn(problem);
-        }
-        boolean withFlags =
-                source instanceof ValidatedImportFile checked && checkFlags(invocation, checked.flaggedKeys());
-        if (prune) {
-            PruningImport pruning = new PruningImport(invocation, prefix, glob(), withFlags);
-            KeyUpdate update = pruning.plan(source, count(source), diff);
-            return update.toChange(
-                    "Import " + name() + " and prune " + prefix, true, () -> pruning.write(update, acceptIncomplete));
-        }
-        List<String> consequences = new ArrayList<>();
-        consequences.add(
-                "existing keys are " + (skipExisting ? "skipped" : "overwritten, unless a session holds them"));
-        if (source instanceof ValidatedImportFile checked && checked.ttlKeys() > 0) {
-            consequences.add(ExpiryFormat.keys(checked.ttlKeys(), "gets", "get") + " a TTL, counted from the import");
-        }
-        Plan plan = new Plan(
-                "Import into " + invocation.context().name(),
-                List.of("write the contents of " + name() + contents(source)),
-                consequences);
-        return Change.printing(invocation, plan, Consent.IF_PROTECTED, () -> write(invocation, source, withFlags))
-                .preview(() -> {
-                    invocation.print(plan.report());
-                    checkSizes(invocation, source);
-                    return ExitCode.OK;
+    }
+
+    private Change sync(Invocation invocation, RecordSource source, boolean withFlags) throws IOException {
+        PruningImport pruning = new PruningImport(
+                invocation,
+                prefix,
+                directory == null ? key -> true : selection()::selects,
+                PruningImport.load(invocation, prefix, source, withFlags, acceptIncomplete));
+        KeyUpdate update = pruning.plan(diff, Optional.ofNullable(deletionsMax));
+        return update.toChange(
+                        "Import " + name() + " and prune " + prefix,
+                        true,
+                        () -> pruning.write(update, acceptIncomplete))
+                .afterPreview(() -> {
+                    ExitCode code = update.predictExitCode();
+                    return code == ExitCode.OK && exitOnDrift && update.count() > 0 ? ExitCode.DIFFERENT : code;
                 });
     }
 
@@ -226,7 +263,7 @@ public final class KvImportCommand extends SetupCommand {
         try {
             stored = invocation.client().consulSettings().enabled();
         } catch (CtlException e) {
-            if (!isDryRun()) {
+            if (!isDryRun() || prune || e.exitCode() == ExitCode.ACCESS_DENIED) {
                 throw e;
             }
             // A dry run validates a file even without a cluster.
@@ -242,7 +279,7 @@ public final class KvImportCommand extends SetupCommand {
     }
 
     /** Completes a dry run by listing the records that the cluster would reject. */
-    private static void checkSizes(Invocation invocation, RecordSource source) throws IOException {
+    private static ExitCode checkSizes(Invocation invocation, RecordSource source) throws IOException {
         SizeLimits limits = SizeLimits.of(invocation);
         long oversized = 0;
         for (TransferRecord next = source.next(); next != null; next = source.next()) {
@@ -260,10 +297,11 @@ public final class KvImportCommand extends SetupCommand {
                     ExpiryFormat.keys(oversized, "is", "are") + " too large to be imported",
                     "raise the limit on all nodes, or remove these keys from the input");
         }
+        return ExitCode.OK;
     }
 
-    private Optional<KeyGlob> glob() {
-        return Optional.ofNullable(include).map(glob -> new KeyGlob("--include", glob));
+    private FileSelection selection() {
+        return new FileSelection(Optional.ofNullable(include), excludes);
     }
 
     private RecordSource source(Invocation invocation) throws IOException {
@@ -275,10 +313,10 @@ public final class KvImportCommand extends SetupCommand {
                 String option = from != null ? "--from" : leaseTtl != null ? "--lease-ttl" : "--strip-prefix";
                 throw CtlException.usage(option + " cannot be combined with --dir");
             }
-            return new DirectorySource(directory, prefix, glob(), prune, acceptIncomplete);
+            return new DirectorySource(directory, prefix, selection(), prune, acceptIncomplete);
         }
-        if (include != null || (!prefix.isEmpty() && !prune)) {
-            throw CtlException.usage("--prefix and --include need --dir", prune ? "remove --include" : null);
+        if (include != null || !excludes.isEmpty() || (!prefix.isEmpty() && !prune)) {
+            throw CtlException.usage((prune ? "" : "--prefix, ") + "--include and --exclude need --dir");
         }
         Set<Hazard> accepted = EnumSet.noneOf(Hazard.class);
         Map.of(Hazard.EMPTY_VALUES, allowEmptyValues, Hazard.LOST_TTL, dropTtl, Hazard.INCOMPLETE, acceptIncomplete)
@@ -287,33 +325,32 @@ public final class KvImportCommand extends SetupCommand {
                         accepted.add(hazard);
                     }
                 });
+        boolean fromStdin = file == null || UserPath.isStandardInput(Path.of(file));
+        Path path = fromStdin ? Path.of("/dev/stdin") : TildeExpander.of(file);
         ImportFileOptions fileOptions = new ImportFileOptions(
                 Optional.ofNullable(from),
                 TtlOption.parse("--lease-ttl", leaseTtl),
                 skipLeased,
                 stripPrefix,
                 prune,
+                !Files.isRegularFile(path),
                 accepted);
-        if (file == null || UserPath.isStandardInput(Path.of(file))) {
+        if (fromStdin) {
             if (file == null && invocation.output().console().inTerminal()) {
                 throw CtlException.usage("nothing to import", "specify a file, --dir DIR, or - for stdin");
             }
             return ValidatedImportFile.spool(
                     "stdin", invocation.output().console().in(), fileOptions);
         }
-        return ValidatedImportFile.open(TildeExpander.of(file), fileOptions);
+        return ValidatedImportFile.open(path, fileOptions);
     }
 
     private String name() {
         return directory != null ? directory.toString() : file == null || file.equals("-") ? "stdin" : file;
     }
 
-    private static long count(RecordSource source) {
-        return source instanceof DirectorySource tree ? tree.fileCount() : ((ValidatedImportFile) source).count();
-    }
-
     private static String contents(RecordSource source) {
-        return ": " + count(source) + (source instanceof DirectorySource ? " files, " : " keys, ")
+        return ": " + source.count() + (source instanceof DirectorySource ? " files, " : " keys, ")
                 + HumanSize.format(source.totalBytes());
     }
 

@@ -1,33 +1,51 @@
 package io.raftkv.ctl.feature.kv.transfer;
 
+import io.raftkv.api.access.AuditSummary;
 import io.raftkv.api.ExitCode;
 import io.raftkv.command.Bytes;
+import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Hazard;
 import io.raftkv.ctl.base.output.HeapLimit;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.feature.kv.history.UndoRecorder;
-import io.raftkv.ctl.feature.kv.syntax.KeyGlob;
 import io.raftkv.ctl.service.keys.AgentKeyState;
 import io.raftkv.ctl.service.keys.KeyCursor;
+import io.raftkv.ctl.service.keys.KeyListPreview;
+import io.raftkv.ctl.service.keys.KeyPair;
 import io.raftkv.ctl.service.keys.KeyRecord;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /**
  * Runs {@code kv import --prune}. The source is held in memory, because its keys are not sorted.
  *
- * @param include selects the keys that may be deleted, by the part after the prefix
- * @param withFlags false to ignore the source's flags, for a cluster that would reject them
+ * @param selection selects the keys that may be deleted, by the part after the prefix
+ * @param source the records from {@link #load}
  */
-record PruningImport(Invocation invocation, String prefix, Optional<KeyGlob> include, boolean withFlags) {
+record PruningImport(Invocation invocation, String prefix, Predicate<String> selection, Map<Bytes, KeyRecord> source) {
+    /** The number of deletions that is allowed by default, even if it exceeds half of the selected keys. */
+    private static final long DELETIONS_ALWAYS_ALLOWED = 10;
+
     /** The memory that a record needs in addition to its value, with a key of typical length. */
     private static final int RECORD_OVERHEAD_BYTES = 400;
 
-    /** Compares the source with the live keys. The last value of a duplicate key wins. */
-    KeyUpdate plan(RecordSource source, long count, boolean withDiff) throws IOException {
-        if (source.totalBytes() + count * RECORD_OVERHEAD_BYTES
+    /**
+     * Reads and checks a source. The last value of a duplicate key wins.
+     *
+     * @param withFlags false to ignore the source's flags, for a cluster that would reject them
+     * @param mayExceedDefaults whether to accept records above the default size limits if the real limits are unknown
+     */
+    static Map<Bytes, KeyRecord> load(
+            Invocation invocation, String prefix, RecordSource source, boolean withFlags, boolean mayExceedDefaults)
+            throws IOException {
+        if (source.totalBytes() + source.count() * RECORD_OVERHEAD_BYTES
                 > Runtime.getRuntime().maxMemory() / 2) {
             throw CtlException.refused(
                     "the source does not fit in memory, which --prune requires",
@@ -48,29 +66,76 @@ record PruningImport(Invocation invocation, String prefix, Optional<KeyGlob> inc
             if (violation.isPresent() && limits.confirmed()) {
                 throw CtlException.usage(violation.get(), "raise the limit, or remove the key");
             }
-            violation.ifPresent(invocation::warn);
+            if (violation.isPresent() && !mayExceedDefaults) {
+                throw Hazard.INCOMPLETE.refusal(violation.get(), "remove the key, or upgrade the agents");
+            }
             wanted.put(key, next.toKeyRecord(withFlags));
         }
-        return new KeyUpdate(invocation, withDiff, update -> compare(wanted, update));
+        return wanted;
     }
 
-    private void compare(Map<Bytes, KeyRecord> unmatched, KeyUpdate update) {
+    /**
+     * Compares the source with the live keys.
+     *
+     * @param deletionsMax replaces the default limit
+     */
+    KeyUpdate plan(boolean withDiff, Optional<Long> deletionsMax) throws IOException {
+        AtomicLong selected = new AtomicLong();
+        KeyUpdate update = new KeyUpdate(
+                invocation,
+                withDiff,
+                planned -> compare((live, wanted) -> {
+                    if (live.isPresent() && !KeyUpdate.isHeld(live)) {
+                        selected.incrementAndGet();
+                    }
+                    planned.add(live, wanted);
+                }));
+        long limit = deletionsMax.orElse(Math.max(DELETIONS_ALWAYS_ALLOWED, selected.get() / 2));
+        KeyListPreview deletions = update.deletions();
+        if (deletions.count() > limit) {
+            throw CtlException.refused(
+                    "--prune would delete " + deletions.count() + " of " + selected + " keys, but the limit is " + limit
+                            + ": " + deletions.names(),
+                    "check that the source is complete\nor, to delete these keys, add --max-delete "
+                            + deletions.count());
+        }
+        return update;
+    }
+
+    /** Visits the live and the wanted state of each selected key. */
+    private void compare(BiConsumer<Optional<KeyRecord>, Optional<KeyRecord>> visitor) {
+        Map<Bytes, KeyRecord> unmatched = new LinkedHashMap<>(source);
         KeyCursor keys = new AgentKeyState(invocation.client()).list(prefix);
         for (Optional<KeyRecord> live = keys.next(); live.isPresent(); live = keys.next()) {
             Bytes key = Bytes.wrap(live.get().key());
             Optional<KeyRecord> wanted = Optional.ofNullable(unmatched.remove(key));
-            if (wanted.isPresent()
-                    || include.isEmpty()
-                    || include.get().matches(key.toUtf8().substring(prefix.length()))) {
-                update.add(live, wanted);
+            if (wanted.isPresent() || selection.test(key.toUtf8().substring(prefix.length()))) {
+                visitor.accept(live, wanted);
             }
         }
-        unmatched.values().forEach(wanted -> update.add(Optional.empty(), Optional.of(wanted)));
+        unmatched.values().forEach(wanted -> visitor.accept(Optional.empty(), Optional.of(wanted)));
     }
 
     /** Writes the changes between two reads of the log index, which {@code kv undo} needs. */
     ExitCode write(KeyUpdate update, boolean maySplit) throws IOException {
         return update.write(
-                maySplit, update.count() == 0 ? Optional::empty : new UndoRecorder(invocation, prefix)::undoCommand);
+                invocation.client().withHeader(AgentClient.OPERATION_HEADER, AuditSummary.SYNC_OPERATION),
+                maySplit,
+                update.count() == 0 ? Optional.empty() : Optional.of(new UndoRecorder(invocation, prefix)),
+                this::differingKeys);
+    }
+
+    /** Lists the keys again, because no condition of a write can notice a key that another client has added. */
+    private KeyListPreview differingKeys() {
+        AtomicReference<KeyListPreview> differing = new AtomicReference<>(KeyListPreview.NONE);
+        compare((live, wanted) -> {
+            KeyPair pair = new KeyPair(live, wanted);
+            boolean expired =
+                    live.isEmpty() && wanted.orElseThrow().life().ttl().isPresent();
+            if (pair.difference().isPresent() && !KeyUpdate.isHeld(live) && !expired) {
+                differing.set(differing.get().with(pair.key()));
+            }
+        });
+        return differing.get();
     }
 }

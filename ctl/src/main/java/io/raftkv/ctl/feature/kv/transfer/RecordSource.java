@@ -9,6 +9,8 @@ interface RecordSource extends Closeable {
     /** @return the next record, or {@code null} at the end */
     TransferRecord next() throws IOException;
 
+    long count();
+
     /** Returns the total size for progress reporting, or 0 if unknown. */
     long totalBytes();
 

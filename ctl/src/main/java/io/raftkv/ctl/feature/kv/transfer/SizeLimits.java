@@ -1,7 +1,9 @@
 package io.raftkv.ctl.feature.kv.transfer;
 
 import io.raftkv.api.node.ConfigResponse;
+import io.raftkv.api.node.RequestLimits;
 import io.raftkv.config.ValueParsers;
+import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.keys.KeyRecord;
@@ -17,10 +19,18 @@ record SizeLimits(long keyBytes, long valueBytes, boolean confirmed) {
     private static final String VALUE_SETTING = "limits.max_request_size";
     private static final SizeLimits DEFAULTS = new SizeLimits(4 << 10, 1 << 20, false);
 
-    /** Reads the limits from an agent, which requires the admin role. */
     static SizeLimits of(Invocation invocation) {
         try {
-            ConfigResponse config = invocation.client().config();
+            AgentClient client = invocation.client();
+            RequestLimits limits = client.version().limits();
+            if (limits != null) {
+                return new SizeLimits(limits.maxKeyBytes(), limits.maxRequestBytes(), true);
+            }
+            // A 1.6.0 agent shows its limits only to an admin, and audits another token's attempt as a denial.
+            if (!client.whoAmI().isAdministrator()) {
+                return DEFAULTS;
+            }
+            ConfigResponse config = client.config();
             return new SizeLimits(
                     config.value(KEY_SETTING).map(ValueParsers::sizeBytes).orElse(DEFAULTS.keyBytes),
                     config.value(VALUE_SETTING).map(ValueParsers::sizeBytes).orElse(DEFAULTS.valueBytes),

@@ -175,7 +175,8 @@ final class ValidatedImportFile implements RecordSource {
         }
     }
 
-    long count() {
+    @Override
+    public long count() {
         return count;
     }
 

@@ -4,26 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.campaign.Campaign;
-import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.FakeCluster;
 import io.raftkv.ctl.testing.InterceptedCluster;
 import io.raftkv.ctl.testing.InterceptedCluster.Fate;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -62,18 +56,19 @@ final class ConcurrentTransferPropertyTest {
 
     private void run(InterceptedCluster cluster, Random random) throws Exception {
         fill(cluster, random);
-        List<Client> clients = new ArrayList<>();
+        Map<SteppedCommand, Command> clients = new LinkedHashMap<>();
         List<String> history = new ArrayList<>();
         try {
             for (int i = 0; i < COMMANDS; i++) {
-                clients.add(new Client(cluster, command(random)));
+                Command command = command(random);
+                clients.put(new SteppedCommand(cluster, home, command.arguments(), command.input()), command);
             }
-            List<Client> running = new ArrayList<>(clients);
+            List<SteppedCommand> running = new ArrayList<>(clients.keySet());
             while (!running.isEmpty()) {
-                Client client = running.get(random.nextInt(running.size()));
-                boolean kill = !client.request.startsWith("GET") && random.nextInt(6) == 0;
+                SteppedCommand client = running.get(random.nextInt(running.size()));
+                boolean kill = !client.request().startsWith("GET") && random.nextInt(6) == 0;
                 Fate fate = !kill ? Fate.SERVED : random.nextBoolean() ? Fate.KILLED_BEFORE : Fate.KILLED_AFTER;
-                history.add(client.command.arguments() + ": " + client.request + " " + fate);
+                history.add(clients.get(client).arguments() + ": " + client.request() + " " + fate);
                 Map<String, String> before = read(cluster.fake);
 
                 client.advance(fate);
@@ -82,14 +77,14 @@ final class ConcurrentTransferPropertyTest {
                 assertThat(before.keySet())
                         .as("keys whose value was lost in%n%s%n", String.join("\n", history))
                         .filteredOn(key -> !after.containsValue(before.get(key)))
-                        .allMatch(client.command.mayReplace());
-                if (client.request.equals(Client.EXITED)) {
-                    outcomes.add(client.result.join().code());
+                        .allMatch(clients.get(client).mayReplace());
+                if (client.hasExited()) {
+                    outcomes.add(client.result().code());
                     running.remove(client);
                 }
             }
         } finally {
-            clients.forEach(Client::close);
+            clients.keySet().forEach(SteppedCommand::close);
         }
     }
 
@@ -115,7 +110,7 @@ final class ConcurrentTransferPropertyTest {
         String name = NAMES.get(random.nextInt(NAMES.size()));
         if (random.nextInt(5) == 0) {
             String prefix = prefixes.get(0);
-            String input = "key,value\n" + prefix + name + "," + newValue();
+            String input = "[{\"key\":\"" + prefix + name + "\",\"value\":\"" + newValue() + "\"}]";
             return switch (random.nextInt(3)) {
                 case 0 -> new Command("import --skip-existing", input, key -> false);
                 case 1 -> new Command("import", input, key -> key.equals(prefix + name));
@@ -139,51 +134,5 @@ final class ConcurrentTransferPropertyTest {
             NAMES.forEach(name -> all.compute(prefix + name, (key, absent) -> cluster.value(key)));
         }
         return all;
-    }
-
-    /** A command that waits at its own proxy before each request for keys. */
-    private final class Client {
-        static final String EXITED = "exited";
-
-        private final BlockingQueue<String> requests = new LinkedBlockingQueue<>();
-        private final InterceptedCluster proxy;
-        private final Command command;
-        private final CompletableFuture<CtlRun> result;
-        private volatile CompletableFuture<Fate> fate = new CompletableFuture<>();
-        private volatile boolean closed;
-        private String request;
-
-        Client(InterceptedCluster cluster, Command command) throws IOException, InterruptedException {
-            this.command = command;
-            proxy = cluster.anotherProxy(Files.createTempDirectory(home, "client"));
-            proxy.intercept(next -> {
-                CompletableFuture<Fate> decision = new CompletableFuture<>();
-                fate = decision;
-                requests.add(next);
-                return closed ? Fate.SERVED : decision.join();
-            });
-            String[] arguments = ("kv " + command.arguments() + " --yes --timeout 60s").split(" ");
-            result = CompletableFuture.supplyAsync(
-                    () -> proxy.setup().input(command.input()).run(arguments), task -> new Thread(task).start());
-            CompletableFuture<CtlRun> unused = result.whenComplete((run, failure) -> requests.add(EXITED));
-            awaitRequest();
-        }
-
-        void advance(Fate next) throws InterruptedException {
-            fate.complete(next);
-            awaitRequest();
-        }
-
-        private void awaitRequest() throws InterruptedException {
-            request = requests.poll(60, TimeUnit.SECONDS);
-            assertThat(request).as("the next request of " + command.arguments()).isNotNull();
-        }
-
-        void close() {
-            closed = true;
-            fate.complete(Fate.SERVED);
-            CtlRun unused = result.join();
-            proxy.close();
-        }
     }
 }

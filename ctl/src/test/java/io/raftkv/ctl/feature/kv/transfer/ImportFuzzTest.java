@@ -46,7 +46,7 @@ final class ImportFuzzTest {
 
     private static void fuzz(String name, Optional<SourceStoreKind> store, String... samples) throws Exception {
         ImportFileOptions options =
-                new ImportFileOptions(store, KeyTtl.PERMANENT, store.isPresent(), "", false, Set.of());
+                new ImportFileOptions(store, KeyTtl.PERMANENT, store.isPresent(), "", false, false, Set.of());
         Fuzzer.of(name, 600, samples).run(CtlException.class, file -> {
             try {
                 ImportRecordReader reader = ImportRecordReader.of("file", new ByteArrayInputStream(file), options);

@@ -2,8 +2,8 @@ package io.raftkv.ctl.feature.kv.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.Role;
 import io.raftkv.ctl.base.client.KeyTtl;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.FakeCluster;
@@ -421,10 +421,11 @@ final class ImportedFileTest {
         assertThat(refused.err())
                 .contains("the value of big has 1400000 bytes, but limits.max_request_size is 1048576");
 
+        cluster.node(1).limits(null);
         cluster.node(1).configure("limits.max_request_size", "2MiB", "file", false);
         assertThat(runWithStdin(rows, "kv", "import", "--dry-run").code()).isEqualTo(ExitCode.OK);
 
-        cluster.node(1).failNext(ErrorCode.FORBIDDEN);
+        cluster.records().caller("ci", Role.MONITOR);
         CtlRun unconfirmed = runWithStdin(rows, "kv", "import", "--dry-run");
         assertThat(unconfirmed.code()).isEqualTo(ExitCode.OK);
         assertThat(unconfirmed.err()).contains("1048576 by default");

@@ -6,9 +6,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
+import io.raftkv.api.Role;
+import io.raftkv.api.node.RequestLimits;
 import io.raftkv.ctl.base.client.KeyTtl;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.InterceptedCluster;
+import io.raftkv.ctl.testing.InterceptedCluster.Fate;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -18,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -67,8 +71,9 @@ final class PruningImportTest {
         return cluster.run("kv import --prune --prefix app/ --dir " + tree + " " + options);
     }
 
-    private CtlRun syncFile(String content) {
-        return cluster.setup().input(content).run("kv", "import", "-", "--prune", "--prefix", "app/", "--yes");
+    private CtlRun syncFile(String content) throws IOException {
+        Path file = Files.writeString(home.resolve("source"), content);
+        return cluster.run("kv import --prune --prefix app/ --yes " + file);
     }
 
     private static JsonNode json(CtlRun run) throws IOException {
@@ -224,6 +229,8 @@ final class PruningImportTest {
         "--prefix app/ --include [,not a valid glob",
         "--prefix app/ --skip-existing,cannot be combined",
         "--prefix app/ --skip-leased,cannot be combined",
+        "--prefix app/ --exit-code,needs --prune and --dry-run",
+        "--prefix app/ --max-delete -1,must not be negative",
         "--prefix app/ --diff,needs --prune and --dry-run"
     })
     void shouldRefuseDangerousOptions(String options, String cause) {
@@ -232,15 +239,15 @@ final class PruningImportTest {
 
     @Test
     void shouldRefuseAnEmptyOrInvalidSource() throws IOException {
-        assertRefused(syncFile(""), "stdin has no keys");
-        assertRefused(syncFile("key,value\n"), "stdin has no keys");
-        assertRefused(syncFile("key,value\napp/a,1\napple/x,2\n"), "stdin:3: the key apple/x is outside");
+        assertRefused(syncFile(""), "source has no keys");
+        assertRefused(syncFile("key,value\n"), "source has no keys");
+        assertRefused(syncFile("key,value\napp/a,1\napple/x,2\n"), "source:3: the key apple/x is outside");
         write("huge", "x".repeat(2 << 20));
         assertRefused(sync("--yes"), "limits.max_request_size");
     }
 
     @Test
-    void shouldSyncAFileWithTtlsOnlyOnce() {
+    void shouldSyncAFileWithTtlsOnlyOnce() throws IOException {
         String csv = "key,value,ttl_ms\r\napp/same,0,\r\napp/same,1,\r\napp/old,1,60000\r\n";
 
         assertThat(syncFile(csv).out()).contains("changed 1 existing key: app/old", "deleted 1 old key: app/gone");
@@ -260,9 +267,228 @@ final class PruningImportTest {
         assertThat(cluster.writes()).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"key,value\napp/a,1\n", "{'key':'app/a','value':'1'}\n", "[{'key':'app/a','value':'1'}]\n[]"})
+    void shouldRefuseLineFormatsFromAPipe(String input) throws IOException {
+        String content = input.replace('\'', '"');
+
+        CtlRun run = cluster.setup().input(content).run("kv import --prune --prefix app/ --yes".split(" "));
+
+        assertRefused(run, ExitCode.REFUSED, "stdin is a pipe");
+        assertThat(syncFile(content).code()).isEqualTo(ExitCode.OK);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "10,0,,OK",
+        "11,0,,REFUSED",
+        "11,9,,OK",
+        "12,9,,REFUSED",
+        "12,9,--max-delete 12,OK",
+        "1,9,--max-delete 0,REFUSED"
+    })
+    void shouldLimitDeletionsAlsoInAPreview(int deleted, int moreKept, String option, ExitCode code)
+            throws IOException {
+        for (int i = 1; i < deleted; i++) {
+            cluster.put("app/gone" + i, "1");
+        }
+        for (int i = 0; i < moreKept; i++) {
+            cluster.put("app/kept" + i, "1");
+            write("kept" + i, "1");
+        }
+        cluster.put("app/unselected", "1");
+        String options = " --exclude unselected " + (option == null ? "" : option);
+
+        assertThat(sync("--dry-run" + options).code()).isEqualTo(code);
+        assertThat(sync("--yes" + options).code()).isEqualTo(code);
+        assertThat(cluster.writes()).hasSize(code == ExitCode.OK ? 1 : 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\0GITCRYPT\0nonce", "version https://git-lfs.github.com/spec/v1\noid sha256:00\n"})
+    void shouldRefuseAPlaceholderUnlessItIsExcluded(String content) throws IOException {
+        write("secret.bin", content);
+
+        assertRefused(sync("--yes"), ExitCode.REFUSED, "secret.bin is");
+        assertRefused(cluster.run("kv import --dir " + tree), ExitCode.REFUSED, "secret.bin is");
+        assertThat(sync("--yes --exclude *.bin").code()).isEqualTo(ExitCode.OK);
+    }
+
+    @ParameterizedTest
+    @CsvSource({".gitmodules,shared", "../.gitmodules,tree/shared"})
+    void shouldRefuseASubmoduleThatIsNotCheckedOut(String file, String path) throws IOException {
+        write(file, "[submodule \"s\"]\r\n\tpath = " + path + "\r\n\turl = ../s\r\n");
+        assertRefused(sync("--yes"), ExitCode.REFUSED, "shared is a submodule");
+        write("shared/.git", "gitdir: ../.git/modules/s");
+        assertRefused(sync("--yes"), ExitCode.REFUSED, "shared is a submodule");
+        assertThat(sync("--dry-run --exclude shared").code()).isEqualTo(ExitCode.OK);
+
+        write("shared/a", "1");
+        assertThat(sync("--yes").code()).isEqualTo(ExitCode.OK);
+    }
+
+    @Test
+    void shouldKeepFolderKeysAndTheKeysOfSkippedFiles() throws IOException {
+        for (String name : List.of("desktop.ini", "docs/deep/a", "sub/README.md")) {
+            write(name, "file");
+        }
+        List<String> kept = List.of("app/", "app/db/", "app/desktop.ini", "app/docs/deep/a", "app/docs/b", "app/x.md");
+        kept.forEach(key -> cluster.put(key, ""));
+
+        assertThat(sync("--yes --exclude docs/ --exclude *.md").code()).isEqualTo(ExitCode.OK);
+        assertThat(cluster.values()).doesNotContainKeys("app/gone", "app/sub/README.md");
+        kept.forEach(key -> assertThat(cluster.values()).containsEntry(key, ""));
+    }
+
+    @Test
+    void shouldSkipGitMetadataWithoutPrune() throws IOException {
+        write(".git/config", "password");
+
+        assertThat(cluster.run("kv import --include ** --dir " + tree).code()).isEqualTo(ExitCode.OK);
+        assertThat(cluster.values()).containsKey("new").doesNotContainValue("password");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "**/*.yaml,a.yaml d/a.yaml d/e/b.yaml",
+        "d/**/a.yaml,d/a.yaml",
+        "d/,d/a.yaml d/e/b.yaml",
+        "./d/*,d/a.yaml",
+        "./a.yaml,a.yaml",
+        "/a.yaml,a.yaml"
+    })
+    void shouldMatchGlobsAsGitDoes(String glob, String expected) throws IOException {
+        for (String name : List.of("a.yaml", "d/a.yaml", "d/e/b.yaml")) {
+            write(name, "1");
+        }
+
+        assertRefused(cluster.run("kv import --include x" + glob + " --dir " + tree), "no file in");
+        cluster.run("kv import --include " + glob + " --dir " + tree);
+
+        assertThat(cluster.values().keySet())
+                .filteredOn(key -> !key.startsWith("app"))
+                .containsExactly(expected.split(" "));
+    }
+
+    @Test
+    void shouldImportOnlyTheVisibleFilesOfAConfigMap() throws IOException {
+        tree = Files.createDirectory(home.resolve("volume"));
+        String version = "..2027_01_08_10_00_00.123456789";
+        write(version + "/a", "1");
+        write(version + "/d/b", "2");
+        Files.createSymbolicLink(tree.resolve("..data"), Path.of(version));
+        Files.createSymbolicLink(tree.resolve("a"), Path.of("..data/a"));
+        Files.createSymbolicLink(tree.resolve("d"), Path.of("..data/d"));
+
+        assertThat(sync("--yes").code()).isEqualTo(ExitCode.OK);
+        assertThat(cluster.values()).isEqualTo(Map.of("app/a", "1", "app/d/b", "2", "apple/x", "1"));
+    }
+
+    @Test
+    void shouldReportAKeyThatAnotherClientAddsDuringTheSync() {
+        cluster.beforeFirstWrite(() -> cluster.put("app/theirs", "1"));
+
+        CtlRun run = sync("--yes");
+
+        assertThat(run.code()).isEqualTo(ExitCode.PARTIAL);
+        assertThat(run.out()).contains("1 differing key: app/theirs", "kv undo");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"REQUEST_LOST,0", "RESPONSE_LOST,0", "REQUEST_LOST,250", "RESPONSE_LOST,250"})
+    void shouldContinueAfterAWriteWithAnUnknownOutcome(Fate fate, int moreFiles) throws IOException {
+        for (int i = 0; i < moreFiles; i++) {
+            write("file" + i, "1");
+        }
+        AtomicInteger writes = new AtomicInteger();
+        cluster.intercept(
+                request -> !request.startsWith("GET") && writes.getAndIncrement() % 2 == 0 ? fate : Fate.SERVED);
+
+        CtlRun run = sync("--yes -o json");
+
+        assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.OK);
+        assertThat(json(run).get("written").asInt()).isEqualTo(3 + moreFiles);
+        assertThat(cluster.values()).hasSize(4 + moreFiles);
+    }
+
+    @Test
+    void shouldNotClaimThatNothingWasWrittenAfterALostResponse() {
+        cluster.intercept(request -> {
+            if (request.startsWith("GET")) {
+                return Fate.SERVED;
+            }
+            if (cluster.fake.value("app/new") == null) {
+                return Fate.RESPONSE_LOST;
+            }
+            cluster.put("app/new", "theirs");
+            return Fate.SERVED;
+        });
+
+        CtlRun run = sync("--yes");
+
+        assertThat(run.code()).isEqualTo(ExitCode.TIMEOUT);
+        assertThat(run.err()).contains("raftkvctl kv undo --prefix app/");
+    }
+
+    @Test
+    void shouldPrintTheUndoOfASyncThatStops() throws IOException {
+        write("large", "x".repeat(1_000_000));
+        cluster.intercept(request -> cluster.fake.value("app/large") == null ? Fate.SERVED : Fate.KILLED_BEFORE);
+
+        CtlRun run = sync("--yes");
+
+        assertThat(run.code()).isEqualTo(ExitCode.PARTIAL);
+        assertThat(run.err()).contains("raftkvctl kv undo --prefix app/");
+    }
+
+    @Test
+    void shouldCheckSizesWithoutTheAdminRole() throws IOException {
+        cluster.fake.records().caller("ci", Role.MONITOR);
+        write("large", "x".repeat(1_100_000));
+
+        assertRefused(sync("--dry-run"), "limits.max_request_size is 1048576");
+        cluster.fake.node(1).limits(new RequestLimits(4096, 2 << 20));
+        assertThat(sync("--dry-run").code()).isEqualTo(ExitCode.OK);
+        cluster.fake.node(1).limits(null);
+        assertRefused(sync("--yes"), ExitCode.REFUSED, "--accept-incomplete");
+        assertThat(sync("--dry-run --accept-incomplete").code()).isEqualTo(ExitCode.OK);
+        assertThat(cluster.fake.node(1).requests()).doesNotContain("GET /admin/config");
+    }
+
+    @Test
+    void shouldReportDriftAndLockedKeysInThePreviewsExitCode() {
+        assertThat(sync("--dry-run --exit-code").code()).isEqualTo(ExitCode.DIFFERENT);
+        sync("--yes");
+        assertThat(sync("--dry-run --exit-code").code()).isEqualTo(ExitCode.OK);
+
+        cluster.put("app/same", "locked", new KeyTtl.Held("7"));
+        assertThat(sync("--dry-run").code()).isEqualTo(sync("--yes").code()).isEqualTo(ExitCode.REFUSED);
+    }
+
+    @Test
+    void shouldNameTheClusterAndCountUnchangedKeysOnce() {
+        CtlRun run = sync("--yes");
+
+        assertThat(run.err() + run.out())
+                .contains("prune app/ in " + cluster.url())
+                .containsOnlyOnce("already up to date");
+    }
+
+    @Test
+    void shouldShowTheProtectionInThePreviewOfAPlainImport() {
+        cluster.protect();
+
+        assertThat(cluster.run("kv import --dry-run --dir " + tree).out()).contains("PROTECTED: ");
+    }
+
     private void assertRefused(CtlRun run, String cause) {
+        assertRefused(run, ExitCode.USAGE, cause);
+    }
+
+    private void assertRefused(CtlRun run, ExitCode code, String cause) {
         assertThat(run.err()).contains(cause);
-        assertThat(run.code()).isEqualTo(ExitCode.USAGE);
+        assertThat(run.code()).isEqualTo(code);
         assertThat(cluster.writes()).isEmpty();
     }
 }
