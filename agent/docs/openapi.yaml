@@ -3187,6 +3187,13 @@ components:
           type: object
           additionalProperties: {type: integer, format: int32}
           description: The oldest version of each format that the node can read.
+        limits:
+          type: object
+          description: The largest key and request body that the node accepts.
+          required: [max_key_bytes, max_request_bytes]
+          properties:
+            max_key_bytes: {type: integer, format: int64}
+            max_request_bytes: {type: integer, format: int64}
 
     Stats:
       type: object
