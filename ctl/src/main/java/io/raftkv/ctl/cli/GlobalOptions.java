@@ -252,9 +252,12 @@ public final class GlobalOptions implements Cloneable {
             variables.put("RAFTKVCTL_CONFIG", configFile.toAbsolutePath().toString());
         }
         if (tokenFile != null) {
-            variables.put("RAFTKVCTL_TOKEN_FILE", tokenFile.toAbsolutePath().toString()); }
-if (caFile != null) { variables.put(CA_VARIABLE, caFile.toAbsolutePath().toString()); }
-return variables;
+            variables.put("RAFTKVCTL_TOKEN_FILE", tokenFile.toAbsolutePath().toString());
+        }
+        if (caFile != null) {
+            variables.put(CA_VARIABLE, caFile.toAbsolutePath().toString());
+        }
+        return variables;
     }
 
     public ContextStore contextStore(Map<String, String> environment) {
@@ -268,9 +271,11 @@ return variables;
      */
     Context context(Map<String, String> environment) {
         Context chosen = chosenContext(environment);
-        Optional<Path> ca = Optional.of(environment.getOrDefault(CA_VARIABLE, "")).filter(file -> !file.isBlank()).map(TildeExpander::of);
-ClientTlsFiles fromEnvironment = new ClientTlsFiles(ca, Optional.empty(), Optional.empty());
-return chosen.withTls(explicitTls().or(fromEnvironment).or(chosen.tls()));
+        Optional<Path> ca = Optional.of(environment.getOrDefault(CA_VARIABLE, ""))
+                .filter(file -> !file.isBlank())
+                .map(TildeExpander::of);
+        ClientTlsFiles fromEnvironment = new ClientTlsFiles(ca, Optional.empty(), Optional.empty());
+        return chosen.withTls(explicitTls().or(fromEnvironment).or(chosen.tls()));
     }
 
     /** Resolves a command's context again, even if the user has selected another context since. */

@@ -1,11 +1,11 @@
 package io.raftkv.ctl.lab;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.nio.file.Path;
-import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,9 +66,12 @@ final class LabAnsibleAddressesIT {
             };
 
             playbook.succeed(packages);
-            assertThat(playbook.onAdminHost("sudo dnf list --installed && raftkv-agent --version")).contains("raftkvctl.noarch");
+            assertThat(playbook.onAdminHost("sudo dnf list --installed && raftkv-agent --version"))
+                    .contains("raftkvctl.noarch");
 
-            Files.writeString(inventory, INVENTORY + "%s raftkv_spare=false\n%s\n%s raftkv_spare=yes\n".formatted(addresses.toArray()));
+            Files.writeString(
+                    inventory,
+                    INVENTORY + "%s raftkv_spare=false\n%s\n%s raftkv_spare=yes\n".formatted(addresses.toArray()));
             assertThat(playbook.changes(packages)).isOne();
             assertThat(playbook.onAdminHost("raftkvctl cluster nodes | tr -s ' '"))
                     .containsPattern("node1 Voter .* " + addresses.get(1) + ":7000")
@@ -77,7 +80,8 @@ final class LabAnsibleAddressesIT {
             assertThat(playbook.succeed(packages)).contains("changed=0").doesNotContain("raftkvctl remove");
 
             playbook.onAdminHost("raftkvctl remove node3 --wipe --yes");
-            assertThat(playbook.fail(packages)).contains("node3 was removed from the cluster", "raftkvctl replace node3");
+            assertThat(playbook.fail(packages))
+                    .contains("node3 was removed from the cluster", "raftkvctl replace node3");
 
             playbook.onAdminHost("raftkvctl replace node3 --yes");
             assertThat(playbook.changes(packages)).isZero();

@@ -22,10 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("release-hosts")
 final class LabAnsibleIT {
     private static final List<String> NODES = List.of("node1", "node2", "node3", "node4");
-    private static final String NEW_SETTINGS =
-            """
+    private static final String NEW_SETTINGS = """
             --extra-vars={"raftkv_settings": {"cache.max_size": 60000, "cache.enabled": false, "server.names": ["auto", "kv.test"]}}""";
-private static final String AFTER_REPLACEMENT = """
+    private static final String AFTER_REPLACEMENT = """
             --extra-vars={"raftkv_hosts": ["node1", "node2", "node4", "node6"]}""";
     private static final String NEW_HOST = "raftkv_nodes: {hosts: {node5: {raftkv_zone: a, raftkv_spare: true}}}";
 
@@ -74,8 +73,10 @@ private static final String AFTER_REPLACEMENT = """
         assertThat(lab.file("ops", "/usr/bin/raftkvctl")).doesNotExist();
 
         String log = playbook.succeed("-vvv", "--diff", "--extra-vars=raftkv_swap_after=1h");
-assertThat(playbook.starts(NODES)).as("the nodes start with their settings").containsOnly(1);
-assertThat(playbook.onAdminHost("raftkvctl cluster placement")).contains("waiting period: 1h");
+        assertThat(playbook.starts(NODES))
+                .as("the nodes start with their settings")
+                .containsOnly(1);
+        assertThat(playbook.onAdminHost("raftkvctl cluster placement")).contains("waiting period: 1h");
 
         assertThat(playbook.onAdminHost("raftkvctl status")).contains("HEALTHY", "tolerates 1 failure");
         assertThat(placement()).containsExactly("node1 voter a", "node2 voter b", "node3 voter c", "node4 spare c");
@@ -86,9 +87,11 @@ assertThat(playbook.onAdminHost("raftkvctl cluster placement")).contains("waitin
                 Duration.ofMinutes(2),
                 () -> playbook.onAdminHost("raftkvctl backup status || true").contains("every change is backed up"));
         assertThat(playbook.onAdminHost("raftkvctl kv history app/greeting")).contains("app/greeting");
-playbook.onAdminHost("raftkvctl backup drill && sudo systemctl start raftkv-drill-main.service");
-assertThat(playbook.onAdminHost("systemctl list-unit-files --no-legend 'raftkv*'")).contains("raftkv-drill-main.timer").doesNotContain("raftkv.service");
-List<String> secrets = playbook.onAdminHost("sudo awk 'length > 30 && !/^[#-]/' raftkv-tokens/prod/app.token"
+        playbook.onAdminHost("raftkvctl backup drill && sudo systemctl start raftkv-drill-main.service");
+        assertThat(playbook.onAdminHost("systemctl list-unit-files --no-legend 'raftkv*'"))
+                .contains("raftkv-drill-main.timer")
+                .doesNotContain("raftkv.service");
+        List<String> secrets = playbook.onAdminHost("sudo awk 'length > 30 && !/^[#-]/' raftkv-tokens/prod/app.token"
                         + " .config/raftkvctl/tokens/prod .config/raftkvctl/backup.key /etc/raftkvctl/schedules/*@*")
                 .lines()
                 .toList();
@@ -128,7 +131,8 @@ List<String> secrets = playbook.onAdminHost("sudo awk 'length > 30 && !/^[#-]/' 
     void shouldJoinNewHostWithoutRestartsOrWriteErrors() throws Exception {
         List<Integer> starts = playbook.starts(NODES);
         String newHost = playbook.inventory(NEW_HOST);
-        assertThat(playbook.succeed(NEW_SETTINGS, newHost, "--check", "--diff")).contains("changed=1", "install node5 on node5, and add it as a spare in zone 'a'");
+        assertThat(playbook.succeed(NEW_SETTINGS, newHost, "--check", "--diff"))
+                .contains("changed=1", "install node5 on node5, and add it as a spare in zone 'a'");
         assertThat(placement()).hasSize(4);
 
         assertThat(withoutWriteErrors(() -> playbook.changes(NEW_SETTINGS, newHost)))
@@ -144,7 +148,10 @@ List<String> secrets = playbook.onAdminHost("sudo awk 'length > 30 && !/^[#-]/' 
         playbook.onAdminHost("raftkvctl promote node4 --instead-of node3 --yes");
 
         assertThat(playbook.succeed(NEW_SETTINGS))
-                .contains("changed=0", "node5 is a member, but is not listed", "raftkvctl promote node3 --instead-of node4");
+                .contains(
+                        "changed=0",
+                        "node5 is a member, but is not listed",
+                        "raftkvctl promote node3 --instead-of node4");
 
         assertThat(placement()).contains("node3 spare c", "node4 voter c", "node5 spare a");
     }
@@ -164,96 +171,124 @@ List<String> secrets = playbook.onAdminHost("sudo awk 'length > 30 && !/^[#-]/' 
         assertThat(lab.require("exec", "node5", "ls -d /var/lib/raftkv*")).doesNotContain("removed");
     }
 
-/** The spare is node3 since the swap. */
-@Test @Order(8)
-void shouldDoAllThatItCanWhileTheSpareIsDead() throws Exception {
-lab.require("crash", "node3");
-assertThat(playbook.succeed(NEW_SETTINGS)).contains("changed=0", "node3 is a member, but is not working");
+    /** The spare is node3 since the swap. */
+    @Test
+    @Order(8)
+    void shouldDoAllThatItCanWhileTheSpareIsDead() throws Exception {
+        lab.require("crash", "node3");
+        assertThat(playbook.succeed(NEW_SETTINGS)).contains("changed=0", "node3 is a member, but is not working");
 
-String newToken = """
+        String newToken = """
         --extra-vars={"raftkv_tokens": {"ci": ["--read", "app/"]}}""";
-assertThat(playbook.fail(newToken)).contains("members that are down: node3");
-assertThat(playbook.onAdminHost("raftkvctl kv get app/greeting --token-file raftkv-tokens/prod/ci.token")).contains("hello");
-}
-
-@Test @Order(9)
-void shouldAcceptAHostThatWasReplacedByHand() throws Exception {
-playbook.onAdminHost("raftkvctl replace node3 node6 node6 --yes");
-
-assertThat(playbook.fail(NEW_SETTINGS)).contains("node3 was removed from the cluster", "changed=0");
-assertThat(playbook.changes(NEW_SETTINGS, AFTER_REPLACEMENT, replacement())).isZero();
-assertThat(placement()).containsExactly("node1 voter a", "node2 voter b", "node4 voter c", "node6 spare c");
-}
-
-@Test @Order(10)
-void shouldReplaceARevokedSecretButNeverReinstateACertificate() throws Exception {
-String tokens = """
-        --extra-vars={"raftkv_tokens": {"api": ["--certificate", "--read", "app/"], "app": ["--write", "app/"], "ci": ["--write", "app/"]}}""";
-playbook.succeed(NEW_SETTINGS, AFTER_REPLACEMENT, replacement(), tokens);
-playbook.onAdminHost("raftkvctl kv put app/ci 1 --token-file raftkv-tokens/prod/ci.token");
-playbook.onAdminHost("cp raftkv-tokens/prod/app.token stolen && raftkvctl token revoke app --yes && raftkvctl token revoke api --yes");
-
-assertThat(playbook.fail(NEW_SETTINGS, AFTER_REPLACEMENT, replacement(), tokens)).contains("--reinstate");
-
-assertThat(playbook.onAdminHost("raftkvctl token list -o name").lines()).contains("app").doesNotContain("api");
-playbook.onAdminHost("raftkvctl whoami --token-file raftkv-tokens/prod/app.token && ! raftkvctl whoami --token-file stolen");
-}
-
-@Test @Order(11)
-void shouldLogInAgainAndNeedConsentToChangeAProtectedCluster() throws Exception {
-playbook.succeed(NEW_SETTINGS, AFTER_REPLACEMENT, replacement(), "--extra-vars=raftkv_protect=true");
-playbook.onAdminHost("echo expired >.config/raftkvctl/tokens/prod");
-String typo = playbook.inventory("raftkv_nodes: {hosts: {node2: {raftkv_zone: a}}}");
-String confirm = "--extra-vars=raftkv_confirm=prod";
-
-assertThat(playbook.fail(NEW_SETTINGS, AFTER_REPLACEMENT, replacement(), typo, confirm)).contains("change the zone of node2 from 'b' to 'a'", "raftkv_accept_lower_tolerance=true");
-String accept = "--extra-vars=raftkv_accept_lower_tolerance=true";
-assertThat(playbook.fail(NEW_SETTINGS, AFTER_REPLACEMENT, replacement(), typo, accept)).contains("raftkv_confirm");
-assertThat(placement()).contains("node2 voter b");
-
-assertThat(playbook.changes(NEW_SETTINGS, AFTER_REPLACEMENT, replacement(), typo, accept, confirm)).isOne();
-assertThat(placement()).contains("node2 voter a");
-playbook.onAdminHost("raftkvctl cluster placement --zone node2=b --confirm prod");
-}
-
-/** Follows {@code runbooks/admin-host.md} on node7, to which the backup disk has moved. */
-@Test @Order(12)
-void shouldResumeBackupsInOneRunOnANewAdminHost() throws Exception {
-playbook.onAdminHost("echo correct horse battery >passphrase && raftkvctl kit create prod.kit --passphrase-file passphrase");
-lab.require("crash", "ops");
-for (String path : List.of("/mnt/backup", "/home/deploy/prod.kit", "/home/deploy/passphrase")) {
-  lab.require("exec", "lan", "cp", "--archive", lab.file("ops", path).toString(), lab.file("node7", path).toString());
-}
-playbook = new Playbook(lab, directory, "node7", "inventory.yml");
-Files.copy(Lab.built("raftkvctl_*_all.deb"), lab.file("node7", "/home/deploy/raftkvctl.deb"));
-playbook.onAdminHost("sudo dpkg --install raftkvctl.deb && raftkvctl kit import prod.kit --passphrase-file passphrase");
-List<String> members = List.of("node1", "node2", "node4", "node6");
-List<Integer> starts = playbook.starts(members);
-String secret = Files.readString(lab.file("ops", "/home/deploy/raftkv-tokens/prod/app.token"));
-
-playbook.succeed(NEW_SETTINGS, AFTER_REPLACEMENT, replacement());
-
-Files.writeString(lab.file("node7", "/home/deploy/app.token"), secret);
-playbook.onAdminHost("raftkvctl kv put app/after 1 --token-file app.token --confirm prod");
-Await.that("the write is backed up", Duration.ofMinutes(7), () -> playbook.onAdminHost("raftkvctl backup status || true").contains("every change is backed up"));
-assertThat(playbook.starts(members)).isEqualTo(starts);
-}
-
-private static String replacement() throws Exception {
-return playbook.inventory("raftkv_nodes: {hosts: {node6: {raftkv_zone: c, raftkv_spare: true}}}"); }
-
+        assertThat(playbook.fail(newToken)).contains("members that are down: node3");
+        assertThat(playbook.onAdminHost("raftkvctl kv get app/greeting --token-file raftkv-tokens/prod/ci.token"))
+                .contains("hello");
+    }
 
     @Test
-    @Order(13) void shouldNotCreateEmptyClusterAfterTotalLoss() throws Exception {
-playbook.onAdminHost("raftkvctl cluster destroy --confirm prod");
-List<String> hosts = List.of("node1", "node2", "node4");
-List<Integer> starts = playbook.starts(hosts);
+    @Order(9)
+    void shouldAcceptAHostThatWasReplacedByHand() throws Exception {
+        playbook.onAdminHost("raftkvctl replace node3 node6 node6 --yes");
 
-assertThat(playbook.fail(AFTER_REPLACEMENT, replacement(), "--extra-vars=raftkv_confirm=prod")).contains("reachable");
-assertThat(playbook.starts(hosts)).isEqualTo(starts);
-}
+        assertThat(playbook.fail(NEW_SETTINGS)).contains("node3 was removed from the cluster", "changed=0");
+        assertThat(playbook.changes(NEW_SETTINGS, AFTER_REPLACEMENT, replacement()))
+                .isZero();
+        assertThat(placement()).containsExactly("node1 voter a", "node2 voter b", "node4 voter c", "node6 spare c");
+    }
 
-/** Returns each member's ID, role and zone. */
+    @Test
+    @Order(10)
+    void shouldReplaceARevokedSecretButNeverReinstateACertificate() throws Exception {
+        String tokens = """
+        --extra-vars={"raftkv_tokens": {"api": ["--certificate", "--read", "app/"], "app": ["--write", "app/"], "ci": ["--write", "app/"]}}""";
+        playbook.succeed(NEW_SETTINGS, AFTER_REPLACEMENT, replacement(), tokens);
+        playbook.onAdminHost("raftkvctl kv put app/ci 1 --token-file raftkv-tokens/prod/ci.token");
+        playbook.onAdminHost(
+                "cp raftkv-tokens/prod/app.token stolen && raftkvctl token revoke app --yes && raftkvctl token revoke api --yes");
+
+        assertThat(playbook.fail(NEW_SETTINGS, AFTER_REPLACEMENT, replacement(), tokens))
+                .contains("--reinstate");
+
+        assertThat(playbook.onAdminHost("raftkvctl token list -o name").lines())
+                .contains("app")
+                .doesNotContain("api");
+        playbook.onAdminHost(
+                "raftkvctl whoami --token-file raftkv-tokens/prod/app.token && ! raftkvctl whoami --token-file stolen");
+    }
+
+    @Test
+    @Order(11)
+    void shouldLogInAgainAndNeedConsentToChangeAProtectedCluster() throws Exception {
+        playbook.succeed(NEW_SETTINGS, AFTER_REPLACEMENT, replacement(), "--extra-vars=raftkv_protect=true");
+        playbook.onAdminHost("echo expired >.config/raftkvctl/tokens/prod");
+        String typo = playbook.inventory("raftkv_nodes: {hosts: {node2: {raftkv_zone: a}}}");
+        String confirm = "--extra-vars=raftkv_confirm=prod";
+
+        assertThat(playbook.fail(NEW_SETTINGS, AFTER_REPLACEMENT, replacement(), typo, confirm))
+                .contains("change the zone of node2 from 'b' to 'a'", "raftkv_accept_lower_tolerance=true");
+        String accept = "--extra-vars=raftkv_accept_lower_tolerance=true";
+        assertThat(playbook.fail(NEW_SETTINGS, AFTER_REPLACEMENT, replacement(), typo, accept))
+                .contains("raftkv_confirm");
+        assertThat(placement()).contains("node2 voter b");
+
+        assertThat(playbook.changes(NEW_SETTINGS, AFTER_REPLACEMENT, replacement(), typo, accept, confirm))
+                .isOne();
+        assertThat(placement()).contains("node2 voter a");
+        playbook.onAdminHost("raftkvctl cluster placement --zone node2=b --confirm prod");
+    }
+
+    /** Follows {@code runbooks/admin-host.md} on node7, to which the backup disk has moved. */
+    @Test
+    @Order(12)
+    void shouldResumeBackupsInOneRunOnANewAdminHost() throws Exception {
+        playbook.onAdminHost(
+                "echo correct horse battery >passphrase && raftkvctl kit create prod.kit --passphrase-file passphrase");
+        lab.require("crash", "ops");
+        for (String path : List.of("/mnt/backup", "/home/deploy/prod.kit", "/home/deploy/passphrase")) {
+            lab.require(
+                    "exec",
+                    "lan",
+                    "cp",
+                    "--archive",
+                    lab.file("ops", path).toString(),
+                    lab.file("node7", path).toString());
+        }
+        playbook = new Playbook(lab, directory, "node7", "inventory.yml");
+        Files.copy(Lab.built("raftkvctl_*_all.deb"), lab.file("node7", "/home/deploy/raftkvctl.deb"));
+        playbook.onAdminHost(
+                "sudo dpkg --install raftkvctl.deb && raftkvctl kit import prod.kit --passphrase-file passphrase");
+        List<String> members = List.of("node1", "node2", "node4", "node6");
+        List<Integer> starts = playbook.starts(members);
+        String secret = Files.readString(lab.file("ops", "/home/deploy/raftkv-tokens/prod/app.token"));
+
+        playbook.succeed(NEW_SETTINGS, AFTER_REPLACEMENT, replacement());
+
+        Files.writeString(lab.file("node7", "/home/deploy/app.token"), secret);
+        playbook.onAdminHost("raftkvctl kv put app/after 1 --token-file app.token --confirm prod");
+        Await.that(
+                "the write is backed up",
+                Duration.ofMinutes(7),
+                () -> playbook.onAdminHost("raftkvctl backup status || true").contains("every change is backed up"));
+        assertThat(playbook.starts(members)).isEqualTo(starts);
+    }
+
+    private static String replacement() throws Exception {
+        return playbook.inventory("raftkv_nodes: {hosts: {node6: {raftkv_zone: c, raftkv_spare: true}}}");
+    }
+
+    @Test
+    @Order(13)
+    void shouldNotCreateEmptyClusterAfterTotalLoss() throws Exception {
+        playbook.onAdminHost("raftkvctl cluster destroy --confirm prod");
+        List<String> hosts = List.of("node1", "node2", "node4");
+        List<Integer> starts = playbook.starts(hosts);
+
+        assertThat(playbook.fail(AFTER_REPLACEMENT, replacement(), "--extra-vars=raftkv_confirm=prod"))
+                .contains("reachable");
+        assertThat(playbook.starts(hosts)).isEqualTo(starts);
+    }
+
+    /** Returns each member's ID, role and zone. */
     private static List<String> placement() throws Exception {
         return playbook.onAdminHost("raftkvctl cluster placement --quiet 2>/dev/null | grep ^node | tr -s ' '")
                 .lines()

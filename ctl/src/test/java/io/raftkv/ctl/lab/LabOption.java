@@ -13,8 +13,8 @@ public enum LabOption {
     /** The hosts have the Python packages that Ansible's modules need. */
     PYTHON("LAB_PACKAGES", "python3-apt"),
     /** The hosts have dnf, and its Python bindings for Ansible. */
-DNF("LAB_PACKAGES", "dnf"),
-/** Each data directory is a mount point, which cannot be renamed. */
+    DNF("LAB_PACKAGES", "dnf"),
+    /** Each data directory is a mount point, which cannot be renamed. */
     DATA_DISKS("LAB_DISK_MB", "2048"),
     /** Like {@link #DATA_DISKS}, but the disks can be filled quickly. */
     SMALL_DATA_DISKS("LAB_DISK_MB", "256");

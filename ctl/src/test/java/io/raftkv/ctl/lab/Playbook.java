@@ -22,9 +22,11 @@ record Playbook(Lab lab, Path directory, String adminHost, String inventoryFile)
             System.getProperty("raftkv.ansible", System.getProperty("user.home") + "/.cache/raftkv/ansible/bin"));
     private static final Pattern RECAP = Pattern.compile("(?m)^ops +: ok=\\d+ +changed=(\\d+)");
 
-    Playbook(Lab lab, Path directory) { this(lab, directory, "ops", "inventory.yml"); }
+    Playbook(Lab lab, Path directory) {
+        this(lab, directory, "ops", "inventory.yml");
+    }
 
-/** Runs the playbook, which must succeed, and returns the number of tasks that reported a change. */
+    /** Runs the playbook, which must succeed, and returns the number of tasks that reported a change. */
     int changes(String... options) throws Exception {
         String log = succeed(options);
         Matcher recap = RECAP.matcher(log);
@@ -74,7 +76,8 @@ record Playbook(Lab lab, Path directory, String adminHost, String inventoryFile)
         List<String> command = new ArrayList<>(List.of(
                 "ansible-playbook",
                 "site.yml",
-                "--inventory=" + inventoryFile, "--extra-vars=ansible_host=" + adminHost,
+                "--inventory=" + inventoryFile,
+                "--extra-vars=ansible_host=" + adminHost,
                 "--extra-vars=raftkv_ctl_package=" + Lab.built("raftkvctl_*_all.deb"),
                 "--extra-vars=raftkv_agent_package=" + Lab.built("raftkv-agent_*_amd64.deb")));
         command.addAll(List.of(options));

@@ -249,11 +249,21 @@ public record ClusterStatus(
                                 && (node.id().equals(leader) || (node.lag() != null && node.lag() <= lagMax)));
     }
 
-/** Throws if agents respond, but none belongs to the context's cluster, or if a local TLS file is unusable. */
-public void requireOwnCluster() { rethrow(OtherClusterException.class); requireUsableTlsFiles(); }
+    /** Throws if agents respond, but none belongs to the context's cluster, or if a local TLS file is unusable. */
+    public void requireOwnCluster() {
+        rethrow(OtherClusterException.class);
+        requireUsableTlsFiles();
+    }
 
-public void requireUsableTlsFiles() { rethrow(TlsSetupException.class); }
+    public void requireUsableTlsFiles() {
+        rethrow(TlsSetupException.class);
+    }
 
-private void rethrow(Class<? extends CtlException> kind) {
-for (NodeStatus node : nodes) { if (kind.isInstance(node.refusal())) { throw node.refusal(); } } }
+    private void rethrow(Class<? extends CtlException> kind) {
+        for (NodeStatus node : nodes) {
+            if (kind.isInstance(node.refusal())) {
+                throw node.refusal();
+            }
+        }
+    }
 }

@@ -103,8 +103,8 @@ final class ContextSyncCommand extends SetupCommand {
     private Change discover(Invocation invocation, String name) throws IOException {
         List<CtlException> failures = new ArrayList<>();
         for (String candidate : candidates) {
-            Optional<SeedHost> seed =
-                    BestEffort.find(() -> Optional.of(new SeedHost(invocation, candidate)).filter(SeedHost::hasMember));
+            Optional<SeedHost> seed = BestEffort.find(
+                    () -> Optional.of(new SeedHost(invocation, candidate)).filter(SeedHost::hasMember));
             try {
                 if (seed.isPresent()) {
                     return create(invocation, name, seed.get());

@@ -63,10 +63,14 @@ final class SeedHost {
         return settings.value(section + ".enabled").equals(Optional.of("true"));
     }
 
-/** Returns whether the host is configured as a member and has a member's data, unlike a new or wiped host. */
-boolean hasMember() {
-Path data = context("seed").nodes().get(0).dataDirectory();
-return isEnabled("raft") && !DataIdentity.read(invocation.hosts().host(login), data).fields().isMissingNode(); }
+    /** Returns whether the host is configured as a member and has a member's data, unlike a new or wiped host. */
+    boolean hasMember() {
+        Path data = context("seed").nodes().get(0).dataDirectory();
+        return isEnabled("raft")
+                && !DataIdentity.read(invocation.hosts().host(login), data)
+                        .fields()
+                        .isMissingNode();
+    }
 
     /** Returns a context that contains only this host's node. */
     Context context(String name) {

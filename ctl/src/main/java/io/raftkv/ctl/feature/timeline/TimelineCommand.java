@@ -54,7 +54,8 @@ public final class TimelineCommand extends CtlCommand {
         Instant now = Instant.now();
         ZoneId zone = ZoneId.systemDefault();
         TimeRange timeRange = TimeRange.parse(since, until, DEFAULT_PERIOD, now, zone);
-        ClusterStatus status = invocation.clusterProbe().collectWithRetry(); status.requireUsableTlsFiles();
+        ClusterStatus status = invocation.clusterProbe().collectWithRetry();
+        status.requireUsableTlsFiles();
         TimelineCollector timelineCollector = new TimelineCollector(invocation, status, timeRange, now);
         TimelineSources sources = timelineCollector.collect(prometheus.server(invocation));
         List<TimelineEntry> entries =

@@ -255,7 +255,8 @@ final class FirstAdviceTest {
         Files.writeString(
                 declaration, inFstab ? "/dev/vdb " + volume + " ext4 nofail 0 2\n" : "[Mount]\nWhere=" + volume + "\n");
         hosts.program("bin/findmnt", "#!/bin/sh\nLIBMOUNT_FSTAB=%1$s/fstab PATH=${PATH#*:} exec findmnt \"$@\"\n");
-        hosts.program("bin/timeout", "#!/bin/sh\nexit 124\n"); // the members' Raft addresses do not exist
+        // The members' names resolve, but their Raft addresses do not exist.
+        hosts.program("bin/timeout", "#!/bin/sh\n[ $2 = getent ] || exit 124\n");
         String mount = inFstab ? "mount " + volume : "systemctl start data.mount";
 
         assertThat(remedies("doctor"))

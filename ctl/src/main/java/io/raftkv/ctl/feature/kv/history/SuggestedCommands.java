@@ -31,9 +31,11 @@ record SuggestedCommands(KeySelection selection, List<String> options) {
                 List.of("--since-index", Long.toString(firstIndex), "--until-index", Long.toString(lastIndex)));
     }
 
-    String undoSince(long firstIndex) { return line("raftkvctl kv undo", List.of("--since-index", Long.toString(firstIndex))); }
+    String undoSince(long firstIndex) {
+        return line("raftkvctl kv undo", List.of("--since-index", Long.toString(firstIndex)));
+    }
 
-/** Returns empty if a key needs base64, which {@code restore keys} does not accept. */
+    /** Returns empty if a key needs base64, which {@code restore keys} does not accept. */
     Optional<String> restoreKeys(List<String> arguments) {
         return needsBase64() ? Optional.empty() : Optional.of(line("raftkvctl restore keys", arguments));
     }

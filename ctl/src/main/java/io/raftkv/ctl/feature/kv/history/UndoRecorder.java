@@ -23,15 +23,23 @@ public final class UndoRecorder {
         this.before = index.flatMap(probe -> attempt(probe::read));
     }
 
-/** Returns the command that reverts the writes so far, without credentials, or empty if the first index is unknown. */
-public Optional<String> undoCommand() {
-return before.flatMap(start -> BestEffort.get(() -> commands().undo(start + 1, index.orElseThrow().read()))).or(this::openEndedUndoCommand); }
+    /** Returns the command that reverts the writes so far, without credentials, or empty if the first index is unknown. */
+    public Optional<String> undoCommand() {
+        return before.flatMap(start -> BestEffort.get(
+                        () -> commands().undo(start + 1, index.orElseThrow().read())))
+                .or(this::openEndedUndoCommand);
+    }
 
-/** Returns a command that also reverts later writes, and can be built while the cluster is unreachable. */
-public Optional<String> openEndedUndoCommand() { return before.map(start -> commands().undoSince(start + 1)); }
+    /** Returns a command that also reverts later writes, and can be built while the cluster is unreachable. */
+    public Optional<String> openEndedUndoCommand() {
+        return before.map(start -> commands().undoSince(start + 1));
+    }
 
-private SuggestedCommands commands() {
-return new SuggestedCommands(new KeySelection(List.of(), List.of(prefix)), invocation.globalOptions().clusterArguments()); }
+    private SuggestedCommands commands() {
+        return new SuggestedCommands(
+                new KeySelection(List.of(), List.of(prefix)),
+                invocation.globalOptions().clusterArguments());
+    }
 
     private <T> Optional<T> attempt(Supplier<T> request) {
         try {

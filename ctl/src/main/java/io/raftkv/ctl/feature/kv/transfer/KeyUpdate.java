@@ -1,6 +1,5 @@
 package io.raftkv.ctl.feature.kv.transfer;
 
-import io.raftkv.ctl.feature.kv.history.UndoRecorder;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.AgentClient;
@@ -17,6 +16,7 @@ import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.feature.kv.history.KeyDiffReport;
 import io.raftkv.ctl.feature.kv.history.KvUndoCommand;
+import io.raftkv.ctl.feature.kv.history.UndoRecorder;
 import io.raftkv.ctl.service.keys.KeyDiffKind;
 import io.raftkv.ctl.service.keys.KeyListPreview;
 import io.raftkv.ctl.service.keys.KeyPair;
@@ -173,13 +173,18 @@ final class KeyUpdate {
     ExitCode write(
             AgentClient client,
             boolean maySplit,
-            Optional<UndoRecorder> recorder, Supplier<KeyListPreview> verification)
+            Optional<UndoRecorder> recorder,
+            Supplier<KeyListPreview> verification)
             throws IOException {
         Supplier<String> state = () -> written + " of " + count() + " planned keys were written";
         KeyWriteResult result;
         try (ProgressBar progress = invocation.output().waiting("write " + count() + " keys");
                 InterruptHook ignored = InterruptHook.withMessage(
-                        invocation.output(), () -> "interrupted: at least " + state.get() + "; " + REPEAT + recorder.flatMap(UndoRecorder::openEndedUndoCommand).map(command -> ", " + UNDO + command).orElse(""))) {
+                        invocation.output(),
+                        () -> "interrupted: at least " + state.get() + "; " + REPEAT
+                                + recorder.flatMap(UndoRecorder::openEndedUndoCommand)
+                                        .map(command -> ", " + UNDO + command)
+                                        .orElse(""))) {
             result = send(client, progress, maySplit);
             written.set(result.count());
             if (result.count() > 0 && result.count() == count()) {

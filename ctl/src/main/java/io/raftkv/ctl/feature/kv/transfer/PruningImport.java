@@ -1,7 +1,7 @@
 package io.raftkv.ctl.feature.kv.transfer;
 
-import io.raftkv.api.access.AuditSummary;
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.access.AuditSummary;
 import io.raftkv.command.Bytes;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.output.CtlException;

@@ -92,8 +92,7 @@ final class SyncJobIT {
 
     private static CtlRun run(String event, String commands, ExitCode expected) throws Exception {
         Path errors = home.resolve("stderr");
-        ProcessBuilder shell = new ProcessBuilder(
-                        "bash", "-e", "-c", commands)
+        ProcessBuilder shell = new ProcessBuilder("bash", "-e", "-c", commands)
                 .directory(checkout.toFile())
                 .redirectError(errors.toFile());
         Map<String, String> environment = shell.environment();
