@@ -66,11 +66,11 @@ final class ClusterEventDetector {
     }
 
     /**
-     * Lists the members that have not responded. A voter without a leader regularly requests the other voters' votes.
+     * Lists the voters that have not responded. A voter without a leader regularly requests the other voters' votes.
      */
     private String silent(List<PeerStats> peers) {
         return peers.stream()
-                .filter(peer -> peer.receivedBytes() == receivedBytes.getOrDefault(peer.id(), 0L))
+                .filter(PeerStats::exchangesVotes).filter(peer -> peer.receivedBytes() == receivedBytes.getOrDefault(peer.id(), 0L))
                 .map(peer -> peer.id() + ",")
                 .sorted()
                 .collect(Collectors.joining());

@@ -133,10 +133,10 @@ final class EventDetectorTest {
 
         assertThat(eventsOverOneMinute(second -> {
                     List<PeerStats> peers = List.of(
-                            new PeerStats("node2", null, null, 0, second, 0, 0, 0),
-                            new PeerStats("node3", null, null, 0, 7, 0, 0, 0));
+                            new PeerStats("node2", null, null, 0, second, 0, 0, 0, true),
+                            new PeerStats("spare", null, null, 0, 7, 0, 0, 0, false), new PeerStats("node3", null, null, 0, 7, 0, 0, 0, true));
                     boolean hasLeader = second != 3 && (second < 10 || second >= 30);
-                    return detector.detect(at(second), hasLeader, peers.subList(0, second < 50 ? 2 : 1));
+                    return detector.detect(at(second), hasLeader, peers.subList(0, second < 50 ? 3 : 2));
                 }))
                 .containsExactly(
                         HistoryEvent.of(at(10), HistoryEvent.NO_LEADER, "silent", "node3,"),
@@ -150,7 +150,7 @@ final class EventDetectorTest {
         ClusterEventDetector detector =
                 new ClusterEventDetector(member -> Optional.ofNullable(earlierRemovals.get(member)));
         List<PeerStats> peers = List.of(
-                new PeerStats("node2", null, null, 0, 0, 0, 0, 0), new PeerStats("node3", null, null, 0, 0, 0, 0, 0));
+                new PeerStats("node2", null, null, 0, 0, 0, 0, 0, true), new PeerStats("node3", null, null, 0, 0, 0, 0, 0, true));
 
         assertThat(eventsOverOneMinute(second -> detector.detect(at(second), true, second == 2 ? List.of() : peers)))
                 .isEmpty();
@@ -217,7 +217,7 @@ final class EventDetectorTest {
     }
 
     private List<HistoryEvent> detectWithSilentMember(int second, Long silentMillis) {
-        PeerStats member = new PeerStats("node2", 0L, silentMillis, 0, silentMillis == null ? 0 : 1, 0, 0, 0);
+        PeerStats member = new PeerStats("node2", 0L, silentMillis, 0, silentMillis == null ? 0 : 1, 0, 0, 0, true);
         return eventDetector.detect(at(second), List.of(), () -> null, List.of(member));
     }
 

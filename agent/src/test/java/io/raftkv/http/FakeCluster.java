@@ -39,7 +39,7 @@ public final class FakeCluster implements ClusterService {
 
     @Override
     public List<PeerStats> peers() {
-        return List.of(new PeerStats("node2", 5L, 1_500L, 7, 8, 9, 10, 2_000_000_000));
+        return List.of(new PeerStats("node2", 5L, 1_500L, 7, 8, 9, 10, 2_000_000_000, true));
     }
 
     @Override

@@ -132,7 +132,7 @@ public final class ClusterView {
                             peerTraffic.receivedBytes(),
                             peerTraffic.failures(),
                             peerTraffic.heartbeats(),
-                            peerTraffic.heartbeatNanos());
+                            peerTraffic.heartbeatNanos(), status.membership().voters().containsAll(List.of(self.address(), peer)));
                 })
                 .toList();
     }

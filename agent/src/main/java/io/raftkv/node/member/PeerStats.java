@@ -6,6 +6,7 @@ package io.raftkv.node.member;
  * @param lag the lag in entries; like {@code lastContactMillis}, {@code null} unless this node is the leader
  * @param failures the number of requests that could not be sent or timed out
  * @param heartbeats the number of acknowledged heartbeats, which took {@code heartbeatNanos} in total
+ * @param exchangesVotes whether both nodes are voters, which contact each other even without a leader
  */
 public record PeerStats(
         String id,
@@ -15,4 +16,4 @@ public record PeerStats(
         long receivedBytes,
         long failures,
         long heartbeats,
-        long heartbeatNanos) {}
+        long heartbeatNanos, boolean exchangesVotes) {}
