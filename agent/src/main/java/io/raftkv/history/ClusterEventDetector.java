@@ -70,7 +70,8 @@ final class ClusterEventDetector {
      */
     private String silent(List<PeerStats> peers) {
         return peers.stream()
-                .filter(PeerStats::exchangesVotes).filter(peer -> peer.receivedBytes() == receivedBytes.getOrDefault(peer.id(), 0L))
+                .filter(PeerStats::exchangesVotes)
+                .filter(peer -> peer.receivedBytes() == receivedBytes.getOrDefault(peer.id(), 0L))
                 .map(peer -> peer.id() + ",")
                 .sorted()
                 .collect(Collectors.joining());

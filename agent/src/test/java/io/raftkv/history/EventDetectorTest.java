@@ -134,7 +134,8 @@ final class EventDetectorTest {
         assertThat(eventsOverOneMinute(second -> {
                     List<PeerStats> peers = List.of(
                             new PeerStats("node2", null, null, 0, second, 0, 0, 0, true),
-                            new PeerStats("spare", null, null, 0, 7, 0, 0, 0, false), new PeerStats("node3", null, null, 0, 7, 0, 0, 0, true));
+                            new PeerStats("spare", null, null, 0, 7, 0, 0, 0, false),
+                            new PeerStats("node3", null, null, 0, 7, 0, 0, 0, true));
                     boolean hasLeader = second != 3 && (second < 10 || second >= 30);
                     return detector.detect(at(second), hasLeader, peers.subList(0, second < 50 ? 3 : 2));
                 }))
@@ -150,7 +151,8 @@ final class EventDetectorTest {
         ClusterEventDetector detector =
                 new ClusterEventDetector(member -> Optional.ofNullable(earlierRemovals.get(member)));
         List<PeerStats> peers = List.of(
-                new PeerStats("node2", null, null, 0, 0, 0, 0, 0, true), new PeerStats("node3", null, null, 0, 0, 0, 0, 0, true));
+                new PeerStats("node2", null, null, 0, 0, 0, 0, 0, true),
+                new PeerStats("node3", null, null, 0, 0, 0, 0, 0, true));
 
         assertThat(eventsOverOneMinute(second -> detector.detect(at(second), true, second == 2 ? List.of() : peers)))
                 .isEmpty();

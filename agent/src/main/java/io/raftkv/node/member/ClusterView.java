@@ -132,7 +132,8 @@ public final class ClusterView {
                             peerTraffic.receivedBytes(),
                             peerTraffic.failures(),
                             peerTraffic.heartbeats(),
-                            peerTraffic.heartbeatNanos(), status.membership().voters().containsAll(List.of(self.address(), peer)));
+                            peerTraffic.heartbeatNanos(),
+                            status.membership().voters().containsAll(List.of(self.address(), peer)));
                 })
                 .toList();
     }

@@ -16,4 +16,5 @@ public record PeerStats(
         long receivedBytes,
         long failures,
         long heartbeats,
-        long heartbeatNanos, boolean exchangesVotes) {}
+        long heartbeatNanos,
+        boolean exchangesVotes) {}

@@ -150,6 +150,7 @@ public final class Change {
      */
     public ExitCode run() throws IOException {
         if (readOnly) {
+            invocation.onPlanned(false);
             return action.run();
         }
         boolean confirmed = false;

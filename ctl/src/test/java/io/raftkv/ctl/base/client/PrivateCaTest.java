@@ -210,6 +210,7 @@ final class PrivateCaTest {
                 "status",
                 "health",
                 "doctor",
+                "timeline",
                 "report"
             })
     void shouldNameAnUnreadableCaFileInsteadOfBlamingTheNodes(String command) {

@@ -41,6 +41,9 @@ final class DirectoryExportTest {
         assertThat(export().code()).isEqualTo(ExitCode.OK);
         assertThat(tree.resolve("empty")).isEmptyDirectory();
         assertThat(tree.resolve("db/host")).hasContent("db1");
+
+        assertThat(sync("").code()).isEqualTo(ExitCode.OK);
+        assertThat(cluster.writes()).as("a sync of the export changes nothing").isEmpty();
     }
 
     @Test

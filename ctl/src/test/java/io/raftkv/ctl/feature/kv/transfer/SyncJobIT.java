@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.ContextStore;
+import io.raftkv.ctl.testing.Await;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.KillableCtl;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +73,15 @@ final class SyncJobIT {
 
         assertThat(run("push", script, ExitCode.OK).out()).contains("created 1 new key: app/db.yaml", "kv undo");
         run("schedule", script, ExitCode.OK);
+        PruningImportTest.writeFile(checkout, "config/old.yaml", "");
+        run("push", script, ExitCode.OK);
+        Files.delete(checkout.resolve("config/old.yaml"));
+        run("push", script, ExitCode.OK);
+        Await.that(
+                "the timeline shows the deletion",
+                Duration.ofMinutes(1),
+                () -> admin.ctl("timeline").out().matches("(?s).* ci .* deleted 1 key with kv import --prune.*"));
+
         admin.succeed("kv", "put", "app/db.yaml", "edited");
         run("schedule", script, ExitCode.DIFFERENT);
 
