@@ -276,7 +276,7 @@ final class CommandTree {
     }
 
     private static CommandLine configureParser(CommandLine line) {
-        line.registerConverter(Path.class, TildeExpander::of);
+        line.registerConverter(Path.class, CommandTree::path);
         line.registerConverter(OutputFormat.class, new EnumConverter<>(OutputFormat.class));
         line.registerConverter(CompletionScript.class, new EnumConverter<>(CompletionScript.class));
         line.registerConverter(InitialAccess.class, new EnumConverter<>(InitialAccess.class));
@@ -367,5 +367,13 @@ final class CommandTree {
                                     .map(Enum::toString)
                                     .collect(Collectors.joining(", "))));
         }
+    }
+
+    /** An empty path is usually an unset variable, and would denote the working directory. */
+    private static Path path(String text) {
+        if (text.isEmpty()) {
+            throw new TypeConversionException("the path is empty; for the current directory, write '.'");
+        }
+        return TildeExpander.of(text);
     }
 }

@@ -118,17 +118,37 @@ public final class KvExportCommand extends CtlCommand {
         if (keys.isMixed()) {
             throw new CtlException(ExitCode.PARTIAL, KeyScan.MIXED_PROBLEM, KeyScan.MIXED_REMEDY);
         }
-        requirePreserved(dropTtl ? 0 : summary.withTtl(), "a TTL", Hazard.LOST_TTL);
-        requirePreserved(dropFlags ? 0 : summary.withFlags(), "flags", Hazard.INCOMPLETE);
-        return summary.refused().isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
+        if (directory != null) {
+            requirePreserved(summary);
+        }
+        return ExitCode.OK;
     }
 
-    /** The keys are streamed, so the loss is known only after the files are written. */
-    private void requirePreserved(long keys, String attribute, Hazard hazard) {
-        if (directory != null && keys > 0) {
-            String problem = ExpiryFormat.keys(keys, "has ", "have ") + attribute;
-            throw hazard.refusal(
-                    ExitCode.PARTIAL, problem + ", which the files do not preserve", "export without --dir");
+    /** The keys are streamed, so a loss is known only after the files are written. */
+    private void requirePreserved(Summary summary) {
+        List<String> losses = new ArrayList<>();
+        List<String> remedies = new ArrayList<>(List.of("export without --dir"));
+        if (!summary.refused().isEmpty()) {
+            losses.add(ExpiryFormat.keys(summary.refused().size(), "has", "have") + " no file");
+            remedies.add(
+                    "or keep the files, but first rename or --exclude those keys if you sync, because --prune would delete them");
+        }
+        if (summary.withTtl() > 0 && !dropTtl) {
+            losses.add(ExpiryFormat.keys(summary.withTtl(), "has", "have") + " a TTL, which the files do not preserve");
+            remedies.add(
+                    "or keep the files without the TTLs; later exports accept that with " + Hazard.LOST_TTL.option());
+        }
+        if (summary.withFlags() > 0 && !dropFlags) {
+            losses.add(
+                    ExpiryFormat.keys(summary.withFlags(), "has", "have") + " flags, which the files do not preserve");
+            remedies.add("or keep the files without the flags; later exports accept that with "
+                    + Hazard.INCOMPLETE.option());
+        }
+        if (!losses.isEmpty()) {
+            throw new CtlException(
+                    ExitCode.PARTIAL,
+                    "the files were written, but " + String.join("; ", losses),
+                    String.join("\n", remedies));
         }
     }
 

@@ -55,7 +55,13 @@ final class DirectoryExportTest {
         CtlRun run = export();
 
         assertThat(run.code()).isEqualTo(ExitCode.PARTIAL);
-        assertThat(run.err()).contains("app/.git/hooks/pre-commit: ", "app/db/.GIT: ", "app/full/: ");
+        assertThat(run.err())
+                .contains(
+                        "app/.git/hooks/pre-commit: ",
+                        "app/db/.GIT: ",
+                        "app/full/: ",
+                        "3 keys have no file",
+                        "--prune would delete them");
         assertThat(tree.resolve(".git/hooks")).doesNotExist();
     }
 
@@ -72,6 +78,14 @@ final class DirectoryExportTest {
                 .singleElement()
                 .asString()
                 .endsWith(" --endpoints " + cluster.url());
+    }
+
+    @Test
+    void shouldNotTakeAnUnsetVariableForTheWorkingDirectory() {
+        CtlRun run = cluster.run("kv import --dir= --prefix app/ --prune --yes");
+
+        assertThat(run.code()).isEqualTo(ExitCode.USAGE);
+        assertThat(run.err()).contains("--dir", "the path is empty");
     }
 
     private CtlRun export() {
