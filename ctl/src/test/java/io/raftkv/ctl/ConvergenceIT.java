@@ -154,6 +154,18 @@ final class ConvergenceIT {
         assertChangesOnce(apply);
     }
 
+    @Test
+    void shouldRollBackASettingThatStopsANodesWrites() throws IOException {
+        CtlRun run = run("config apply --yes --set storage.reserve=1TiB");
+
+        assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.ROLLED_BACK);
+        assertThat(run.err()).contains("reserve");
+        json(run("op abort --yes "
+                + json(run("op list --unfinished")).at("/operations/0/id").asText()));
+        json(run("wait --for healthy"));
+        json(run("kv put after/rollback 1"));
+    }
+
     /** Runs last, because it leaves a member down. */
     @Test
     @Order(Integer.MAX_VALUE)
@@ -169,6 +181,8 @@ final class ConvergenceIT {
 
         CtlRun differing = run(apply + " --set cache.max_size=77 --accept-incomplete");
         assertThat(error(differing).path("code").asText()).isEqualTo("MEMBER_DOWN");
+        assertThat(error(differing).path("remedy").asText()).contains("config apply --node node1");
+        json(run("config apply --node node1 --set cache.max_size=77 --dry-run"));
     }
 
     private static void assertChangesOnce(String line) throws IOException {

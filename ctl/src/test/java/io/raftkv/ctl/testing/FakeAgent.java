@@ -88,6 +88,7 @@ public final class FakeAgent {
     private volatile String suffrage = "Voter";
     private volatile boolean dropsConnections;
     private volatile long diskFreeBytes = 59_000_000_000L;
+    private volatile long diskReserveBytes = 536_870_912L;
     private volatile boolean draining;
     private volatile boolean startedAgain;
     private volatile boolean statsDenied;
@@ -497,6 +498,10 @@ public final class FakeAgent {
         diskFreeBytes = bytes;
     }
 
+    public void diskReserveBytes(long bytes) {
+        diskReserveBytes = bytes;
+    }
+
     private StatsResponse stats() {
         if (statsDenied) {
             throw new FakeFailure(ErrorCode.UNAUTHENTICATED, "the token has expired", null);
@@ -519,7 +524,7 @@ public final class FakeAgent {
                         1,
                         List.of()),
                 new SnapshotStats(1, 900, 4096, 1_700_000_000_000L),
-                new DiskStats(diskFreeBytes, 100_000_000_000L, 536_870_912L));
+                new DiskStats(diskFreeBytes, 100_000_000_000L, diskReserveBytes));
     }
 
     static void answer(HttpExchange exchange, int status, Object value) throws IOException {

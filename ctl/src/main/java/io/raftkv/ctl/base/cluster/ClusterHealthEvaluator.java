@@ -16,6 +16,7 @@ import io.raftkv.api.Quorum;
 import io.raftkv.ctl.base.client.ClockCheck;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.client.RejoinAdvice;
+import io.raftkv.ctl.base.output.HumanSize;
 import io.raftkv.ctl.base.remedy.Remedy;
 import java.util.ArrayList;
 import java.util.List;
@@ -231,7 +232,7 @@ final class ClusterHealthEvaluator {
         }
         if (node.isBelowDiskReserve()) {
             boolean isLeader = node.id().equals(status.leader());
-            Remedy freeSpace = FREE_SPACE.instruct("free disk space");
+            Remedy freeSpace = diskSpaceRemedy(node);
             fail(
                     FindingCode.DISK_RESERVE,
                     node.id(),
@@ -243,6 +244,16 @@ final class ClusterHealthEvaluator {
         } else if (node.diskUsedPercent() != null && node.diskUsedPercent() >= NodeStatus.DISK_WARNING_PERCENT) {
             warn(FindingCode.DISK, node.id(), "disk is " + node.diskUsedPercent() + "% full", null);
         }
+    }
+
+    /** If the disk is far from full, the reserve is probably set too high. */
+    private static Remedy diskSpaceRemedy(NodeStatus node) {
+        Remedy freeSpace = FREE_SPACE.instruct("free disk space");
+        if (node.diskUsedPercent() == null || node.diskUsedPercent() >= NodeStatus.DISK_WARNING_PERCENT) {
+            return freeSpace;
+        }
+        return freeSpace.or("or lower the reserve of " + HumanSize.format(node.diskReserveBytes())
+                + command(": raftkvctl config apply --node %s --set storage.reserve=SIZE", node.id()));
     }
 
     private boolean hasQuorumWithSpace() {

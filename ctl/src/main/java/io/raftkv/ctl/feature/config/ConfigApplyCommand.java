@@ -1,5 +1,7 @@
 package io.raftkv.ctl.feature.config;
 
+import static io.raftkv.util.ShellCommand.command;
+
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.node.ConfigResponse;
 import io.raftkv.config.ConfigFile;
@@ -124,7 +126,13 @@ final class ConfigApplyCommand extends SetupCommand {
         String problem = "cannot check or change the settings of members that are down: " + String.join(", ", down);
         String remedy = "raftkvctl doctor shows how to bring a node back or replace it";
         if (!outdated.isEmpty()) {
-            throw new CtlException(ExitCode.REFUSED, "the settings differ, and this command " + problem, remedy) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "the settings differ, and this command " + problem,
+                    remedy
+                            + command(
+                                    "\nor, if this cannot wait, change one running member at a time: raftkvctl config apply --node %s ...",
+                                    outdated.get(0))) {
                 @Override
                 public String code() {
                     return "MEMBER_DOWN";

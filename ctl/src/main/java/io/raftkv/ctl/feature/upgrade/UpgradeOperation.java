@@ -205,7 +205,7 @@ public final class UpgradeOperation extends OperationKind<UpgradeParameters> {
 
         /** Keeps a healthy downgrade, because undoing it would reinstall the version that the operator is leaving. */
         @Override
-        public void onLoggedError(CtlException error) {
+        public void onNewError(CtlException error) {
             if (!parameters.isDowngrade()) {
                 throw error;
             }

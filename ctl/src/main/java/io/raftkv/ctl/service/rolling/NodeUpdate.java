@@ -51,8 +51,8 @@ public interface NodeUpdate {
      */
     default void verify(String node) {}
 
-    /** Handles an error in the log of an updated node that is otherwise healthy. Throwing rolls the node back. */
-    default void onLoggedError(CtlException error) {
+    /** Handles a logged error or a new health problem of an updated node that is ready. Throwing rolls the node back. */
+    default void onNewError(CtlException error) {
         throw error;
     }
 

@@ -4,6 +4,7 @@ import static io.raftkv.ctl.base.remedy.ActionKind.REPEAT;
 import static io.raftkv.util.ShellCommand.command;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.api.HealthProblem;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.NodeStatus;
@@ -45,6 +46,14 @@ record RollingUpdateStep(
 
     private static final int LINES_MAX = 2000;
 
+    /** The problems that a setting or a binary can cause on a node that is ready. */
+    private static final Set<String> CAUSED_PROBLEMS = Set.of(
+            HealthProblem.NO_SPACE,
+            HealthProblem.WRITES_FAILING,
+            HealthProblem.READS_FAILING,
+            HealthProblem.AUDIT,
+            HealthProblem.CERTIFICATE);
+
     private String id() {
         return tracker.id();
     }
@@ -79,8 +88,10 @@ record RollingUpdateStep(
             throw new ReinstalledMemberException(id());
         }
         try {
+            Optional<NodeStatus> original = Optional.empty();
             if (!edit.isApplied(id()) || tracker.stage() == RestartStage.BEFORE) {
                 edit.prepare(id());
+                original = runningNode();
                 stop(listener);
                 listener.note("its service has stopped");
                 edit.apply(id());
@@ -88,6 +99,7 @@ record RollingUpdateStep(
             tracker.startAndAwaitReady(listener::note);
             if (!edit.observationPeriod().isZero()) {
                 monitorHealth(listener);
+                original.ifPresent(this::checkNewProblems);
             }
         } catch (RuntimeException failure) {
             throw rollBackAfterFailure(listener, failure);
@@ -109,7 +121,11 @@ record RollingUpdateStep(
     }
 
     private boolean isUp() {
-        return cluster.status().node(id()).filter(NodeStatus::isUp).isPresent();
+        return runningNode().isPresent();
+    }
+
+    private Optional<NodeStatus> runningNode() {
+        return cluster.status().node(id()).filter(NodeStatus::isUp);
     }
 
     private void monitorHealth(ProgressListener listener) {
@@ -133,6 +149,15 @@ record RollingUpdateStep(
         checkLog();
     }
 
+    /** A change that breaks one node would break them all. A problem that the node already had must not block its repair. */
+    private void checkNewProblems(NodeStatus original) {
+        runningNode().stream()
+                .flatMap(node -> node.problems().stream())
+                .filter(problem -> CAUSED_PROBLEMS.contains(problem.code()) && !original.reports(problem.code()))
+                .findFirst()
+                .ifPresent(problem -> edit.onNewError(CtlException.failure(problem.message(), remedy())));
+    }
+
     private String remedy() {
         return command("raftkvctl node logs %s", id());
     }
@@ -150,7 +175,7 @@ record RollingUpdateStep(
             }
         });
         if (first[0] != null) {
-            edit.onLoggedError(
+            edit.onNewError(
                     CtlException.failure(id() + " has logged an error since it started: " + first[0], remedy()));
         }
     }

@@ -88,6 +88,19 @@ final class DegradedMembershipTest {
     }
 
     @Test
+    void shouldSuspectTheReserveOnlyIfTheDiskIsFarFromFull() {
+        cluster.node(1).diskFreeBytes(100L << 20);
+        assertThat(CtlRun.with(home).run("status").out())
+                .contains("DISK_RESERVE")
+                .doesNotContain("lower the reserve");
+
+        cluster.node(1).diskFreeBytes(59_000_000_000L);
+        cluster.node(1).diskReserveBytes(512L << 30);
+        assertThat(CtlRun.with(home).run("status").out())
+                .contains("config apply --node node1 --set storage.reserve=SIZE");
+    }
+
+    @Test
     void shouldRefuseRestartOnlyIfTheDiskIsTooFullToStart() {
         cluster.node(1).diskFreeBytes(0);
         assertThat(run(ExitCode.REFUSED, "node restart --all --dry-run")).contains("node1 has a full data disk");
