@@ -181,8 +181,9 @@ final class ConvergenceIT {
 
         CtlRun differing = run(apply + " --set cache.max_size=77 --accept-incomplete");
         assertThat(error(differing).path("code").asText()).isEqualTo("MEMBER_DOWN");
-        assertThat(error(differing).path("remedy").asText()).contains("config apply --node node1");
-        json(run("config apply --node node1 --set cache.max_size=77 --dry-run"));
+        assertThat(error(differing).path("remedy").asText()).contains("raftkvctl remove node3; then repeat");
+        json(run("remove node3 --yes"));
+        json(run(apply + " --set cache.max_size=77 --dry-run"));
     }
 
     private static void assertChangesOnce(String line) throws IOException {

@@ -131,8 +131,8 @@ final class ConfigApplyCommand extends SetupCommand {
                     "the settings differ, and this command " + problem,
                     remedy
                             + command(
-                                    "\nor, if this cannot wait, change one running member at a time: raftkvctl config apply --node %s ...",
-                                    outdated.get(0))) {
+                                    "\nor, if the change cannot wait for a member: raftkvctl remove %s; then repeat this command",
+                                    down.get(0))) {
                 @Override
                 public String code() {
                     return "MEMBER_DOWN";
