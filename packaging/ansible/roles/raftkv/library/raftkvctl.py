@@ -112,7 +112,7 @@ def main():
         outcome["diff"] = {"prepared": plan_text(plan)}
     if status == 0:
         module.exit_json(**outcome)
-    message = error.get("error", "raftkvctl exited with code %d" % status)
+    message = error.get("error", "\n".join(["raftkvctl exited with code %d" % status, *warnings]))
     remedy = remedy_of(status, error)
     module.fail_json(msg=message + ("\ntry: " + remedy if remedy else ""), code=error.get("code", ""), **outcome)
 

@@ -28,6 +28,8 @@ final class LabAnsibleAdoptionIT {
             String[] unsecured = {AS_BUILT, "--extra-vars={\"raftkv_access\": \"unsecured\", \"raftkv_tokens\": {}}"};
             assertThat(playbook.changes(unsecured)).isPositive();
             assertThat(playbook.changes(unsecured)).isZero();
+            assertThat(playbook.fail(unsecured[0], unsecured[1], "--extra-vars=raftkv_cluster=staging"))
+                    .contains("these hosts belong to the cluster of context prod");
             assertThat(playbook.starts(LabOperator.NODES)).isEqualTo(starts);
 
             builder.succeed("access", "enable", "--anyway", "--yes");

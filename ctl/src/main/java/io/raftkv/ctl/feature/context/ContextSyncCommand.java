@@ -6,6 +6,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.ContextFile;
+import io.raftkv.ctl.base.context.LearnedClusterIds;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.BestEffort;
@@ -173,6 +174,9 @@ final class ContextSyncCommand extends SetupCommand {
                     node.id() + " is not a member",
                     "specify the host of " + cluster.status().leader());
         }
+        if (host == null) {
+            requireNoOtherContext(invocation, name, cluster.status().clusterId());
+        }
         ContextSyncPlan others = new ContextSyncPlanner(initial, cluster).plan(true);
         List<String> steps = new ArrayList<>(List.of("add " + node.id() + ": " + ContextSyncPlanner.describe(node)));
         steps.addAll(others.steps());
@@ -185,6 +189,18 @@ final class ContextSyncCommand extends SetupCommand {
             seed.logIn(plan.context());
             return report(invocation, plan);
         });
+    }
+
+    /** A script that gives a known cluster a new name has probably been copied, and still lists that cluster's hosts. */
+    private static void requireNoOtherContext(Invocation invocation, String name, String clusterId) {
+        LearnedClusterIds learned = LearnedClusterIds.of(invocation.environment());
+        for (Context other : invocation.contextStore().contexts()) {
+            if (learned.expected(other).equals(Optional.of(clusterId))) {
+                throw CtlException.refused(
+                        "these hosts belong to the cluster of context " + other.name() + "; nothing was changed",
+                        "list the hosts of " + name + ", or use the name " + other.name());
+            }
+        }
     }
 
     private static void warn(Invocation invocation, ClusterInventory cluster, ContextSyncPlan plan) {

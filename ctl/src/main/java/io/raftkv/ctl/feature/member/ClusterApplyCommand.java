@@ -78,6 +78,7 @@ final class ClusterApplyCommand extends SetupCommand {
 
         Optional<AgentPackage> agent = file == null ? Optional.empty() : Optional.of(AgentPackage.of(file));
         HostListPlanner planner = new HostListPlanner(invocation, status, agent);
+        planner.requireAnyMember(listed);
         for (ListedHost host : listed) {
             planner.plan(host, hold(invocation.nested()));
         }

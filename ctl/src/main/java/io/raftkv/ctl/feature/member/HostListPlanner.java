@@ -59,6 +59,15 @@ final class HostListPlanner {
         this.zonesAfter = new HashMap<>(status.placementOrDefault().zones());
     }
 
+    /** A list without any member was written for another cluster, whose new hosts must not join this one. */
+    void requireAnyMember(List<ListedHost> hosts) {
+        if (hosts.stream().allMatch(host -> matcher.member(host).isEmpty())) {
+            throw CtlException.refused(
+                    "none of the listed hosts is a member of " + status.name() + "; nothing was changed",
+                    "select the cluster that the list describes, or also list the members: raftkvctl cluster nodes");
+        }
+    }
+
     /** @param nested the invocation in which the host joins, if it is not a member */
     void plan(ListedHost host, Invocation nested) throws IOException {
         Optional<NodeStatus> member = matcher.member(host);

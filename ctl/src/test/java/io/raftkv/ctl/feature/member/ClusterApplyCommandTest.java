@@ -53,6 +53,14 @@ final class ClusterApplyCommandTest {
     }
 
     @Test
+    void shouldAddNoHostFromAnotherClustersList() throws IOException {
+        hosts.start(9, "inactive");
+
+        assertThat(run(ExitCode.REFUSED, "cluster apply host9 --yes")).contains("none of the listed hosts");
+        assertThat(hosts.calls()).isEmpty();
+    }
+
+    @Test
     void shouldLeaveVotesToAnAdministrator() {
         assertThat(run(ExitCode.OK, "cluster apply host1 host2 host3 host4 --spare host3 --yes -o json"))
                 .contains("\"changed\" : false", "raftkvctl promote node4 --instead-of node3");
