@@ -42,6 +42,11 @@ public record ConfigFile(List<EffectiveSetting> settings, Set<String> notKnown, 
         return ConfigKeys.isSecret(key);
     }
 
+    /** Returns whether the key's value is a size in bytes. */
+    public static boolean isSize(String key) {
+        return ConfigKeys.isSize(key);
+    }
+
     /**
      * Parses a file's bytes.
      *

@@ -447,6 +447,10 @@ final class ConfigKeys {
         return SIZES.contains(key);
     }
 
+    static boolean isSize(String name) {
+        return SIZES.stream().anyMatch(key -> key.name().equals(name));
+    }
+
     /** Returns whether the key's value is expected to differ between nodes. */
     static boolean isPerNode(ConfigKey<?> key) {
         return PER_NODE.contains(key);

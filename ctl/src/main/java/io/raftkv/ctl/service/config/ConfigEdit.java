@@ -40,7 +40,12 @@ public record ConfigEdit(String key, String value) {
         if (equals < 1) {
             throw CtlException.usage("--set " + pair + ": KEY=VALUE is expected");
         }
-        return new ConfigEdit(pair.substring(0, equals).strip(), pair.substring(equals + 1));
+        ConfigEdit edit = new ConfigEdit(pair.substring(0, equals).strip(), pair.substring(equals + 1));
+        // A limit of a few bytes is valid, but can make every key inaccessible.
+        if (ConfigFile.isSize(edit.key) && edit.value.strip().matches("[1-9]\\d{0,2}")) {
+            throw CtlException.usage(pair + ": a size below 1000 needs a unit", "append KiB or MiB, or B for bytes");
+        }
+        return edit;
     }
 
     /** @throws CtlException if another command must change the setting */

@@ -116,6 +116,16 @@ final class ConfigEditTest {
     }
 
     @Test
+    void shouldRequireAUnitForASmallSize() {
+        assertThatThrownBy(() -> ConfigEdit.parse("limits.max_key_size=4")).hasMessageContaining("needs a unit");
+
+        for (String pair :
+                List.of("limits.max_key_size=4B", "limits.max_key_size=4096", "storage.reserve=0", "audit.keep=4")) {
+            assertThat(ConfigEdit.parse(pair).describe()).isEqualTo("set " + pair);
+        }
+    }
+
+    @Test
     void shouldRejectInvalidKeyOrValue() {
         assertThatThrownBy(() -> apply(FILE, set("cache.max_size", "many")))
                 .isInstanceOf(CtlException.class)
