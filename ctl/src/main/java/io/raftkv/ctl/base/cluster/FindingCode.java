@@ -15,7 +15,7 @@ public enum FindingCode {
     DATA_OWNER(Rank.HOST, "ServiceDown"),
     PORT_TAKEN(Rank.HOST, "ServiceDown"),
     RESOURCE_LIMIT(Rank.HOST, "ServiceDown"),
-    NAME_RESOLUTION(Rank.HOST, "health"),
+    NAME_RESOLUTION(Rank.HOST, "create"),
     SERVICE_DOWN(Rank.SERVICE, "ServiceDown"),
     NOT_CONFIGURED(Rank.SERVICE, "ServiceDown"),
     HOST_WAITING(Rank.GUARD, "health"),

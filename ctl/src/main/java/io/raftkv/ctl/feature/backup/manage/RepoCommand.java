@@ -115,6 +115,7 @@ public final class RepoCommand extends GroupCommand {
             if (exists) {
                 requireSameSettings(Repository.open(storage).marker(), keyPath, lock);
             } else {
+                Repository.requireCreatable(storage, lock);
                 checkNotMissing(invocation, address, storage);
                 address.directory()
                         .ifPresent(directory ->
@@ -124,7 +125,6 @@ public final class RepoCommand extends GroupCommand {
                             keyPath.get(),
                             "choose a directory that you can write: --key-file ~/.config/raftkvctl/backup.key");
                 }
-                Repository.requireCreatable(storage, lock);
             }
             boolean addsName =
                     named != null && !invocation.contextStore().repositories().contains(named);
