@@ -16,8 +16,8 @@ final class ShellCompleter {
     /** The hidden command that the completion scripts call. */
     public static final String COMMAND_NAME = "__complete";
 
-    /** Leaves the JVM enough of one second to start and exit. Tests on busy machines override it. */
-    private static final String TIMEOUT_MILLIS = "800";
+    /** Tests on busy machines override this timeout. */
+    private static final String TIMEOUT_MILLIS = "1000";
 
     private ShellCompleter() {}
 
