@@ -88,6 +88,7 @@ final class PathArgumentsIT {
             recover cluster --backup | NOT_RUN | |
             recover cluster --kit | NOT_RUN | |
             recover cluster --package | NOT_RUN | |
+            cluster apply --package | READ_REGULAR | | cluster apply kv1.invalid --package @ --dry-run
             cluster create --package | READ_REGULAR | | cluster create kv1.invalid --name other --package @ --dry-run
             repo init --key-file | READ_REGULAR | | repo init ~/third --encrypt --key-file @
             repo key check FILE | READ | backup.key | repo key check @ --repo main

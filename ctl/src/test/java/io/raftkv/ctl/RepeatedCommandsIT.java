@@ -87,6 +87,8 @@ final class RepeatedCommandsIT {
             twice | repo init ~/repo --encrypt --key-file ~/backup.key --if-not-exists
             twice | repo init ~/repo --encrypt --key-file ~/backup.key --name main --if-not-exists
             REFUSED | repo init ~/repo --if-not-exists
+            exists | repo init ~/repo --encrypt --name main --if-not-exists
+            KEY_NEEDED | repo init ~/repo --encrypt --name other --if-not-exists
             twice | backup schedule install --repo main --dir ~/units --continuous
             twice | backup schedule install --repo main --dir ~/units --continuous --keep-daily 7
             twice | backup schedule remove --repo main --dir ~/units --if-exists

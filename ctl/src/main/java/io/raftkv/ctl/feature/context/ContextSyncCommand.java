@@ -49,7 +49,7 @@ final class ContextSyncCommand extends SetupCommand {
 
     @Option(
             names = "--discover",
-            paramLabel = "TARGET",
+            paramLabel = "HOST",
             split = ",",
             description = "Works like --host with the first of these hosts that has a member, and is safe to repeat."
                     + " If the context exists, it is updated, after a new login if its token is no longer valid.")

@@ -71,12 +71,12 @@ final class ClusterApplyCommand extends SetupCommand {
     @Override
     protected Change prepare(Invocation invocation) throws IOException {
         List<ListedHost> listed = listedHosts(invocation);
+        Optional<AgentPackage> agent = file == null ? Optional.empty() : Optional.of(AgentPackage.of(file));
         ClusterStatus status = MemberChangePlanner.statusAfterElection(invocation);
         status.requireLeader();
         requireAccessMode(invocation);
         new OperationConflicts(invocation).requireNone();
 
-        Optional<AgentPackage> agent = file == null ? Optional.empty() : Optional.of(AgentPackage.of(file));
         HostListPlanner planner = new HostListPlanner(invocation, status, agent);
         planner.requireAnyMember(listed);
         for (ListedHost host : listed) {

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Finds the member that runs on a host, and chooses the ID of a host that has none. */
@@ -38,9 +39,14 @@ final class HostMatcher {
         usedIds.addAll(removed.keySet());
     }
 
+    /** Compares the names first, so that an unchanged list needs no DNS. */
     Optional<NodeStatus> member(ListedHost host) {
+        return member(host::hasNameIn).or(() -> member(host::isAnyOf));
+    }
+
+    private Optional<NodeStatus> member(Predicate<List<String>> matchesNames) {
         return status.members().stream()
-                .filter(member -> host.isAnyOf(names(member)))
+                .filter(member -> matchesNames.test(names(member)))
                 .findFirst();
     }
 

@@ -20,10 +20,13 @@ record ListedHost(NodeEntry entry, String id, String zone, boolean spare) {
         return Endpoint.parse(entry.http()).host();
     }
 
-    /** Returns whether one of the names or IP addresses denotes this host. */
+    boolean hasNameIn(List<String> names) {
+        return names.stream().anyMatch(name()::equalsIgnoreCase);
+    }
+
+    /** Returns whether one of the names or IP addresses denotes this host, according to this machine's resolver. */
     boolean isAnyOf(List<String> names) {
-        return names.stream().anyMatch(name()::equalsIgnoreCase)
-                || !Collections.disjoint(resolve(List.of(name())), resolve(names));
+        return hasNameIn(names) || !Collections.disjoint(resolve(List.of(name())), resolve(names));
     }
 
     private static List<InetAddress> resolve(List<String> names) {

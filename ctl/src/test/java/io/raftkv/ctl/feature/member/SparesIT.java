@@ -57,7 +57,11 @@ final class SparesIT {
 
         run("cluster placement --swap-after 2s");
         awaitOutput("status", "node4 took over this node's vote");
-        assertThat(run("health")).contains("HEALTHY", "tolerates 1 failure", "replace node1 NEW_ID HOST --zone a");
+        assertThat(run("health")).contains("HEALTHY", "tolerates 1 failure", "try: raftkvctl doctor");
+        assertThat(ctl.ctl("doctor").out())
+                .as("the node's own finding has the only remedy")
+                .containsOnlyOnce("try: ")
+                .contains("raftkvctl node start node1");
         awaitOutput("timeline", "promoted the spare node4 in place of node1");
         run("node start node1");
         run("cluster placement --swap-after 5m");
