@@ -2756,6 +2756,7 @@ components:
         previous: {type: integer, format: int64, description: The replaced revision. Absent for a new key.}
         index: {type: integer, format: int64, description: The log index.}
         time_ms: {type: integer, format: int64, description: The leader's timestamp.}
+        cause: {type: string, enum: [expired, session], description: The reason for an automatic delete.}
 
     RevisionPoint:
       type: object

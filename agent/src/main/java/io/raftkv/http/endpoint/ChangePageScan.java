@@ -11,6 +11,7 @@ import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.RevisionsRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /** Reads one page of {@code GET /changes} from the revision history. Each instance is used once. */
@@ -85,7 +86,8 @@ final class ChangePageScan {
                     change.revision(),
                     change.previous() == 0 ? null : change.previous(),
                     change.index(),
-                    change.stampMillis()));
+                    change.stampMillis(),
+                    change.cause() == null ? null : change.cause().name().toLowerCase(Locale.ROOT)));
         }
         return true;
     }

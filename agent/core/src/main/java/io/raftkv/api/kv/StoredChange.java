@@ -7,4 +7,11 @@ package io.raftkv.api.kv;
  * @param timeMs the leader's timestamp of that entry
  */
 public record StoredChange(
-        String op, String key, String keyEncoding, long revision, Long previous, long index, long timeMs) {}
+        String op,
+        String key,
+        String keyEncoding,
+        long revision,
+        Long previous,
+        long index,
+        long timeMs,
+        String cause) {}

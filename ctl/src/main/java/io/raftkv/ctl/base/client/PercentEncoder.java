@@ -10,14 +10,18 @@ public final class PercentEncoder {
 
     /** Returns a key's URL path. The segments "." and ".." are encoded so that proxies do not resolve them. */
     static String encodePath(byte[] key) {
-        // ISO 8859-1 maps each byte to one character and back, so the key need not be UTF-8.
-        String path = "/keys/" + encode(new String(key, StandardCharsets.ISO_8859_1), StandardCharsets.ISO_8859_1);
+        String path = "/keys/" + encode(key);
         return path.replaceAll("/\\.(?=/|$)", "/%2E").replaceAll("/\\.\\.(?=/|$)", "/%2E%2E");
     }
 
     /** Encodes a query parameter's value. */
     public static String encodeQuery(String text) {
         return encode(text, StandardCharsets.UTF_8);
+    }
+
+    static String encode(byte[] key) {
+        // ISO 8859-1 maps each byte to one character and back, so the key need not be UTF-8.
+        return encode(new String(key, StandardCharsets.ISO_8859_1), StandardCharsets.ISO_8859_1);
     }
 
     private static String encode(String text, Charset charset) {

@@ -4,6 +4,7 @@ import io.raftkv.api.Json;
 import io.raftkv.api.kv.ChangesResponse;
 import io.raftkv.api.kv.RevisionSettings;
 import io.raftkv.api.kv.RevisionsResponse;
+import io.raftkv.command.KeyRange;
 import java.util.Optional;
 
 /** A client for the revision history. Calls throw the same exceptions as {@link AgentClient}. */
@@ -22,13 +23,17 @@ public record RevisionsClient(AgentClient client) {
     }
 
     /**
-     * Returns a page of the changes to all keys.
+     * Returns a page of the changes to a range of keys.
      *
      * @param after empty to start after the oldest readable revision
      */
-    public ChangesResponse changes(Optional<Long> after) {
+    public ChangesResponse changes(KeyRange range, Optional<Long> after) {
         return client.get(
                 "/changes?limit=" + CHANGES_PER_PAGE
+                        + "&start=" + PercentEncoder.encode(range.start().unsafeArray())
+                        + (range.end() == null
+                                ? ""
+                                : "&end=" + PercentEncoder.encode(range.end().unsafeArray()))
                         + after.map(revision -> "&after=" + revision).orElse(""),
                 ChangesResponse.class);
     }

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Iterables;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.command.FormatVersions;
+import io.raftkv.ctl.testing.Await;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.KillableCtl;
 import io.raftkv.ctl.testing.LiveFiles;
@@ -124,6 +126,42 @@ final class RevisionHistoryIT {
         CtlRun fromLog = run(diff);
         assertThat(fromLog.err()).contains(FALLBACK);
         assertThat(fromLog.out()).isEqualTo(fromHistory);
+    }
+
+    @Test
+    void shouldShowOneKeysHistoryAsTheLogDoesButWithoutALocalAgent() throws Exception {
+        String since = " --values -o json --since " + Instant.now();
+        put("story", "first");
+        put("story/neighbor", "other");
+        run("kv delete story");
+        run("kv put story expiring --ttl 1s");
+        Await.that(
+                "the key expires",
+                Duration.ofMinutes(1),
+                () -> program.ctl("kv", "get", "story").code() == ExitCode.NOT_FOUND);
+        put("story", "good");
+        put("story", "bad");
+
+        CtlRun fast = runWithoutLocalAgent("kv history story" + since);
+
+        assertThat(fast.code()).as(fast.err()).isEqualTo(ExitCode.OK);
+        JsonNode changes = Json.mapper().readTree(fast.out()).path("changes");
+        assertThat(changes).hasSize(6);
+        assertThat(changes.findValuesAsText("cause")).containsExactly("expired");
+        assertThat(changes)
+                .containsExactlyElementsOf(Iterables.filter(
+                        Json.mapper()
+                                .readTree(
+                                        run("kv history --prefix story" + since).out())
+                                .path("changes"),
+                        change -> change.path("key").asText().equals("story")));
+
+        CtlRun lastDay = runWithoutLocalAgent("kv history story --limit 1 --values");
+        assertThat(lastDay.out()).contains("bad").doesNotContain("good");
+        String undo = lastDay.err().replaceFirst("(?s).*raftkvctl (kv undo [^\\n]*).*", "$1");
+        assertThat(runWithoutLocalAgent(undo + " --yes").code()).isEqualTo(ExitCode.OK);
+        assertThat(run("kv get story").out()).isEqualTo("good");
+        assertThat(runWithoutLocalAgent("kv history story").out()).contains("gap: ", "--since 1d");
     }
 
     @Test

@@ -5,10 +5,17 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.raftkv.api.kv.KeyFlags;
+import io.raftkv.api.kv.StoredChange;
 import io.raftkv.command.Bytes;
+import io.raftkv.ctl.base.client.KeyTtl;
+import io.raftkv.ctl.base.client.StoredEntry;
 import io.raftkv.ctl.service.keys.KeyRecord;
+import io.raftkv.ctl.service.keys.LosslessUtf8;
 import java.io.UncheckedIOException;
 import java.time.Instant;
+import java.util.Base64;
+import java.util.Optional;
 
 /**
  * One change to a key, in machine-readable form. The key and value are encoded as in {@link KeyRecord}.
@@ -81,6 +88,34 @@ record KeyEvent(
                 node.path("cause").textValue(),
                 node.path("flags").textValue(),
                 node.path("holder").textValue());
+    }
+
+    /**
+     * @param after the value that a put wrote, or empty if it is not needed
+     * @param valueBytes the length to which the value's text is cut
+     */
+    static KeyEvent of(StoredChange change, Optional<StoredEntry> after, int valueBytes) {
+        Optional<byte[]> value = after.map(StoredEntry::value).filter(bytes -> valueBytes > 0);
+        Optional<String> text = value.flatMap(LosslessUtf8::decode);
+        return new KeyEvent(
+                Instant.ofEpochMilli(change.timeMs()).toString(),
+                null,
+                null,
+                change.index(),
+                change.revision(),
+                change.op().equals("delete") ? "deleted" : "put",
+                change.previous() != null,
+                change.key(),
+                change.keyEncoding(),
+                after.map(entry -> entry.value().length).orElse(null),
+                text.or(() -> value.map(Base64.getEncoder()::encodeToString))
+                        .map(whole -> whole.substring(0, Math.min(whole.length(), valueBytes)))
+                        .orElse(null),
+                value.map(bytes -> text.isPresent() ? UTF8 : "base64").orElse(null),
+                change.cause(),
+                after.map(entry -> KeyFlags.format(entry.flags())).orElse(null),
+                after.map(entry -> entry.life() instanceof KeyTtl.Held held ? held.session() : null)
+                        .orElse(null));
     }
 
     private static Long number(JsonNode node, String name) {

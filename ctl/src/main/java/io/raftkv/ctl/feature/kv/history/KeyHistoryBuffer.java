@@ -37,11 +37,16 @@ final class KeyHistoryBuffer implements KeyHistoryVisitor {
     @Override
     public void add(String line, KeyHistoryGap unseen, long epoch, Optional<KeyHistoryPosition> previousEnd) {
         KeyEvent event = KeyEvent.of(line, unseen);
-        burstTracker.add(
+        add(
                 event,
                 event.index() != null
                         ? Optional.of(new UndoPoint(epoch, event.index() - 1))
                         : previousEnd.map(end -> new UndoPoint(end.epoch(), end.index())));
+    }
+
+    /** @param before the point from which the change can be undone, or empty if it predates the available history */
+    void add(KeyEvent event, Optional<UndoPoint> before) {
+        burstTracker.add(event, before);
         items.add(event);
         count++;
         bytes += size(event);

@@ -20,18 +20,21 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Implements {@code raftkvctl kv history}, which shows past changes to keys from backups and WALs. */
+/** Implements {@code raftkvctl kv history}, which shows past changes to keys. */
 @Command(
         name = "history",
         description = {
             "Show when keys were written and deleted, oldest change first.",
             "The output ends with the commands that undo the largest and the last burst of changes.",
-            "The history is read from the repository's backups and the nodes' WALs. Periods that neither"
+            "Named keys are read from the revision history if it covers the period. Without --since, it suffices"
+                    + " that it has one of their changes.",
+            "Otherwise, the history is read from the repository's backups and the nodes' WALs. Periods that neither"
                     + " source covers are shown as gaps. This machine needs raftkv-agent and enough disk space for"
                     + " all of the cluster's data.",
             "Deletions caused by an expired TTL or the end of a session are marked. The history does not"
@@ -102,33 +105,51 @@ public final class KvHistoryCommand extends CtlCommand {
         }
         KeyHistoryQuery query = new KeyHistoryQuery(
                 selection, valueBytes(invocation.output().format()), from, OptionalLong.empty(), to, to.equals(now));
+        if (selection.prefixes().isEmpty() && !options.namesRepository()) {
+            Optional<KeyHistoryBuffer> recent =
+                    new RevisionKeyHistoryReader(invocation.client(), query, limit).tryRead(!isGiven("--since"));
+            if (recent.isPresent()) {
+                SuggestedCommands commands = new SuggestedCommands(
+                        selection, options.arguments(invocation, Optional.empty(), this::isGiven));
+                return show(
+                        invocation,
+                        query,
+                        recent.get(),
+                        UndoHints.withoutGap(commands, from, RevisionKeyHistoryReader.EPOCH));
+            }
+        }
+        return replay(invocation, query);
+    }
+
+    private ExitCode replay(Invocation invocation, KeyHistoryQuery query) throws IOException {
         KeyHistorySources sources = options.sources(invocation);
         KeyHistoryBuffer buffer = new KeyHistoryBuffer(limit);
         boolean complete;
         try (TemporaryRestoreDirectory workspace = options.createWorkspace(invocation)) {
             complete = KeyHistoryReader.run(invocation, sources, query, workspace, buffer);
         }
-        List<KeyHistoryItem> items = buffer.items();
-        invocation.print(report(query, buffer, items));
+        UndoHints hints = new UndoHints(
+                new SuggestedCommands(
+                        query.selection(), options.arguments(invocation, sources.archives(), this::isGiven)),
+                query.since(),
+                sources.latestEpoch(),
+                point -> sources.archives()
+                        .flatMap(archives -> point.options(
+                                archives.present(),
+                                sources.liveSource().map(live -> live.log().epoch()))),
+                notCovered(sources));
+        ExitCode shown = show(invocation, query, buffer, hints);
+        return complete ? shown : ExitCode.PARTIAL;
+    }
+
+    private ExitCode show(Invocation invocation, KeyHistoryQuery query, KeyHistoryBuffer buffer, UndoHints hints) {
+        invocation.print(report(query, buffer, buffer.items()));
         if (buffer.omitted() > 0) {
-            complete &= isGiven("--limit");
             invocation.warn(buffer.omitted()
                     + " older changes are not shown; raise --limit, or set --until to an earlier time");
         }
-        new UndoHints(
-                        new SuggestedCommands(
-                                selection, options.arguments(invocation, sources.archives(), this::isGiven)),
-                        from,
-                        sources.latestEpoch(),
-                        point -> sources.archives()
-                                .flatMap(archives -> point.options(
-                                        archives.present(),
-                                        sources.liveSource()
-                                                .map(live -> live.log().epoch()))),
-                        notCovered(sources))
-                .of(buffer.burstTracker())
-                .forEach(invocation::info);
-        return complete ? ExitCode.OK : ExitCode.PARTIAL;
+        hints.of(buffer.burstTracker()).forEach(invocation::info);
+        return buffer.omitted() > 0 && !isGiven("--limit") ? ExitCode.PARTIAL : ExitCode.OK;
     }
 
     private int valueBytes(OutputFormat format) {

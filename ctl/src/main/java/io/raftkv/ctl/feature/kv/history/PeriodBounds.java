@@ -8,4 +8,8 @@ import io.raftkv.backup.RestoreTarget;
  * @param before the point just before the period's first change
  * @param after the point just after the period's last change
  */
-record PeriodBounds(RestoreTarget before, RestoreTarget after) {}
+record PeriodBounds(RestoreTarget before, RestoreTarget after) {
+    boolean usesTime() {
+        return before instanceof RestoreTarget.AtTime || after instanceof RestoreTarget.AtTime;
+    }
+}

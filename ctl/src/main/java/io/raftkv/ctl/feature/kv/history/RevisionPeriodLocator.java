@@ -32,9 +32,7 @@ final class RevisionPeriodLocator {
     }
 
     /**
-     * Reads the changes to all keys, because any change's timestamp can reveal a wrong clock.
-     *
-     * @param pages see {@link io.raftkv.ctl.base.client.RevisionsClient#changes}
+     * @param pages must include the changes to all selected keys; see {@link io.raftkv.ctl.base.client.RevisionsClient#changes}
      * @throws CtlException unless the history has every change from the period's start to the present
      */
     static RevisionPeriodLocator locate(
@@ -56,8 +54,7 @@ final class RevisionPeriodLocator {
     private void add(StoredChange change) {
         start.add(change);
         end.add(change);
-        Bytes key =
-                change.keyEncoding() == null ? Bytes.utf8(change.key()) : Bytes.wrap(KeyRecord.base64(change.key()));
+        Bytes key = keyOf(change);
         if (end.passed) {
             if (deleted.remove(key)) {
                 recreated.add(key);
@@ -65,6 +62,10 @@ final class RevisionPeriodLocator {
         } else if (start.passed && change.op().equals("delete") && selection.contains(key)) {
             deleted.add(key);
         }
+    }
+
+    static Bytes keyOf(StoredChange change) {
+        return change.keyEncoding() == null ? Bytes.utf8(change.key()) : Bytes.wrap(KeyRecord.base64(change.key()));
     }
 
     /** @param stateAt returns the keys at a revision */

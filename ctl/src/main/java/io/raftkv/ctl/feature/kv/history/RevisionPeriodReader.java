@@ -1,6 +1,7 @@
 package io.raftkv.ctl.feature.kv.history;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.command.KeyRange;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.RevisionsClient;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
@@ -31,7 +32,9 @@ record RevisionPeriodReader(Invocation invocation, KeySelection selection, Perio
             }
             RevisionPeriodLocator locator;
             try (ProgressBar progress = invocation.output().waiting("read the revision history")) {
-                locator = RevisionPeriodLocator.locate(bounds, selection, history::changes);
+                // Any change's timestamp can reveal a wrong clock.
+                KeyRange range = bounds.usesTime() ? KeyRange.ALL : selection.span();
+                locator = RevisionPeriodLocator.locate(bounds, selection, after -> history.changes(range, after));
             }
             return Optional.of(comparison.apply(
                     locator.period(status.epoch(), revision -> new AgentKeyState(client, Optional.of(revision))),

@@ -30,6 +30,11 @@ record UndoHints(
               raftkvctl runbook show kubernetes
               if you undo only the last change, Kubernetes deletes the namespace again""";
 
+    /** Returns the hints for a history in which no gap follows a change. */
+    static UndoHints withoutGap(SuggestedCommands commands, Instant since, long epoch) {
+        return new UndoHints(commands, since, epoch, point -> Optional.empty(), "");
+    }
+
     List<String> of(ChangeBurstTracker tracker) {
         List<String> hints = new ArrayList<>();
         Map<ChangeBurst, String> bursts = tracker.bursts();

@@ -90,7 +90,7 @@ final class RevisionPeriodLocatorTest {
     }
 
     private static StoredChange change(String op, String key, long revision, long index, long millis) {
-        return new StoredChange(op, key, null, revision, null, index, millis);
+        return new StoredChange(op, key, null, revision, null, index, millis, null);
     }
 
     private static RestoreTarget index(long index) {
