@@ -51,6 +51,7 @@ public final class EngineEventDispatcher implements EngineListener {
         this.listener = listener;
         this.fatal = fatal;
         this.reflected = state.header();
+        cache.reflects(reflected.revision());
     }
 
     /** Returns the revision that the system records reflect. */
@@ -107,6 +108,7 @@ public final class EngineEventDispatcher implements EngineListener {
             }
         });
         reflected = run.header();
+        cache.reflects(reflected.revision());
         // Only the leader reports a loss, because other nodes may be replaying old entries.
         if (leaderTerm > 0) {
             run.historyLosses().forEach(cause -> listener.historyLost(new HistoryLoss(cause)));
@@ -126,6 +128,7 @@ public final class EngineEventDispatcher implements EngineListener {
         cache.invalidateAll();
         records.forEach(subscriber -> subscriber.load(state));
         reflected = state.header();
+        cache.reflects(reflected.revision());
         watches.ifPresent(present -> present.onStateReplaced(state.header()));
         listener.snapshotInstalled();
     }

@@ -10,6 +10,7 @@ import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.KeyVisitor;
 import io.raftkv.statemachine.ScanVisitor;
 import io.raftkv.statemachine.StoredValue;
+import java.util.function.Function;
 
 /** Charges the keys and values that one query reads to its request, before the query can retain them. */
 final class MeteredReader implements KeySpaceReader {
@@ -20,17 +21,20 @@ final class MeteredReader implements KeySpaceReader {
     private static final int ENTRY_BYTES = 192;
 
     private final KeySpaceReader view;
+    private final Function<Bytes, StoredValue> data;
     private final WorkingMemory memory;
     private long readBytes;
 
-    MeteredReader(KeySpaceReader view, WorkingMemory memory) {
+    /** @param data returns the view's value of a data key, faster than the view does */
+    MeteredReader(KeySpaceReader view, Function<Bytes, StoredValue> data, WorkingMemory memory) {
         this.view = view;
+        this.data = data;
         this.memory = memory;
     }
 
     @Override
     public StoredValue get(KeyNamespace namespace, Bytes key) {
-        StoredValue value = view.get(namespace, key);
+        StoredValue value = namespace == KeyNamespace.DATA ? data.apply(key) : view.get(namespace, key);
         return value == null ? null : charge(key, value);
     }
 

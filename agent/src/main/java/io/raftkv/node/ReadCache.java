@@ -4,6 +4,8 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.raftkv.api.node.CacheStats;
 import io.raftkv.command.Bytes;
+import io.raftkv.command.KeyNamespace;
+import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.StoredValue;
 import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
@@ -96,6 +98,29 @@ public final class ReadCache {
         });
     }
 
+    /** Records that {@link #applied} has been called for every change up to this revision. */
+    public void reflects(long revision) {
+        current.revision = revision;
+    }
+
+    /**
+     * Returns a key's value in a view of {@code latest}. Once the cache has reached the view's revision, an entry that
+     * is not newer than the view has not changed since, so it is the view's value.
+     */
+    StoredValue get(Bytes key, KeySpaceReader view, KeySpaceReader latest) {
+        long revision = view.header().revision();
+        if (enabled && current.revision >= revision) {
+            StoredValue value = getIfPresent(key);
+            if (value == null) {
+                value = get(key, missingKey -> latest.get(KeyNamespace.DATA, missingKey));
+            }
+            if (value != null && value.revision() <= revision) {
+                return value;
+            }
+        }
+        return view.get(KeyNamespace.DATA, key);
+    }
+
     /** Discards all entries, including loads in progress. Called after the state is replaced and before it is read. */
     public void invalidateAll() {
         current = new Generation();
@@ -129,6 +154,7 @@ public final class ReadCache {
     private final class Generation {
         private final LongAdder bytes = new LongAdder();
         private final Cache<Bytes, StoredValue> values;
+        private volatile long revision = -1;
 
         Generation() {
             long share = Math.max(1, maxBytes / Math.max(1, maxEntries));

@@ -128,14 +128,13 @@ final class ReplicatedKvService implements KvService, TransactionService {
     @Override
     public <T> CompletableFuture<T> scan(
             WorkingMemory memory, ReadConsistency consistency, Function<KeySpaceReader, T> query) {
-        return readView(
-                consistency, view -> query.apply(new MeteredReader(view, memory)), scanners.apply(memory.client()));
+        return readView(consistency, view -> query.apply(metered(view, memory)), scanners.apply(memory.client()));
     }
 
     @Override
     public <T> CompletableFuture<T> scan(WorkingMemory memory, KeySpaceView view, Function<KeySpaceReader, T> query) {
         try {
-            return read(() -> query.apply(new MeteredReader(view, memory)), scanners.apply(memory.client()));
+            return read(() -> query.apply(metered(view, memory)), scanners.apply(memory.client()));
         } catch (ApiException overloaded) {
             return CompletableFuture.failedFuture(overloaded);
         }
@@ -159,6 +158,10 @@ final class ReplicatedKvService implements KvService, TransactionService {
             return CompletableFuture.failedFuture(new StacklessRejection(rejection.get()));
         }
         return submit(command, trace);
+    }
+
+    private KeySpaceReader metered(KeySpaceReader view, WorkingMemory memory) {
+        return new MeteredReader(view, key -> cache.get(key, view, keySpace), memory);
     }
 
     private CompletableFuture<CommandResult> submit(Command command, RequestTrace trace) {

@@ -13,10 +13,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Uses {@code /keys} and {@code /batch}. */
+/** Uses {@code /keys}, {@code /batch} and {@code /batch/get}. */
 record NativeKvProtocol(boolean staleReads) implements KvProtocol {
     private static final Pattern FAILED_CONDITION = Pattern.compile("conditions\\[(\\d+)]");
 
@@ -24,6 +25,14 @@ record NativeKvProtocol(boolean staleReads) implements KvProtocol {
     public ApiCall encode(Request request) {
         if (request instanceof Request.Read read) {
             String first = read.keys().iterator().next();
+            if (read.keys().size() > 1 && ThreadLocalRandom.current().nextBoolean()) {
+                return new ApiCall(
+                        "POST",
+                        "/batch/get" + (staleReads ? "?consistency=stale" : ""),
+                        Json.text(Map.of("keys", read.keys())),
+                        "Content-Type",
+                        "application/json");
+            }
             String path = read.keys().size() == 1
                     ? "/keys/" + first + (staleReads ? "?consistency=stale" : "")
                     : "/keys?values=true&prefix=" + first.substring(0, first.indexOf('/') + 1)
@@ -106,10 +115,13 @@ record NativeKvProtocol(boolean staleReads) implements KvProtocol {
     private static Map<String, Outcome.Version> listed(TestResponse response) {
         Map<String, Outcome.Version> versions = new HashMap<>();
         for (JsonNode item : response.json().path("keys")) {
-            versions.put(
-                    item.path("key").asText(),
-                    new Outcome.Version(
-                            item.path("value").asText(), item.path("revision").asLong()));
+            if (!item.isNull()) {
+                versions.put(
+                        item.path("key").asText(),
+                        new Outcome.Version(
+                                item.path("value").asText(),
+                                item.path("revision").asLong()));
+            }
         }
         return versions;
     }
