@@ -19,6 +19,7 @@ public final class InFlightRequests {
     private final AtomicInteger count = new AtomicInteger();
     private final Set<Exchange> parked = ConcurrentHashMap.newKeySet();
     private final Duration timeout;
+    private volatile long lastDataNanos = System.nanoTime() - QUEUE_TIMEOUT.toNanos();
 
     public InFlightRequests(Duration timeout) {
         this.timeout = timeout;
@@ -40,11 +41,19 @@ public final class InFlightRequests {
     }
 
     public void remove(Exchange exchange) {
+        if (exchange.route() != null && exchange.route().isData()) {
+            lastDataNanos = System.nanoTime();
+        }
         if (exchanges.remove(exchange)) {
             count.decrementAndGet();
         } else {
             parked.remove(exchange);
         }
+    }
+
+    /** Returns the time since a key-value request last ended or began to wait. */
+    public Duration sinceLastDataRequest() {
+        return Duration.ofNanos(System.nanoTime() - lastDataNanos);
     }
 
     public int count() {

@@ -190,15 +190,19 @@ record Agent(
     }
 
     /**
-     * Transfers leadership, rejects new requests, ends watches, completes in-flight requests, takes a snapshot if
-     * worthwhile, and finally closes the log.
+     * Transfers leadership, lets clients move to other nodes, ends watches, completes in-flight requests, takes a
+     * snapshot if worthwhile, and finally closes the log.
      */
     void stop(String reason, Duration timeout) {
         long startNanos = System.nanoTime();
         // The lease is read twice, because it may expire during the shutdown or reach a follower only then.
         Optional<String> operation = node.runningOperation();
-        node.yieldLeadership();
-        node.drain();
+        if (node.announceStop()) {
+            http.awaitClientsGone();
+        }
+        // Watches end after the ports have closed, so that their clients reconnect to another node.
+        http.stopAccepting();
+        node.endWatches();
         http.close();
         historyRecorder.recordStop(reason, operation.or(node::runningOperation));
         node.eventLog().flush();

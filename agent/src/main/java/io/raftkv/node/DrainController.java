@@ -25,7 +25,6 @@ final class DrainController {
     private final LeadershipTransferProcedure transfer;
     private final LeaderExecutor leaderExecutor;
     private boolean requested;
-    private boolean stopping;
 
     DrainController(
             NodeIdentity self, ServingGate gate, LeadershipTransferProcedure transfer, LeaderExecutor leaderExecutor) {
@@ -57,17 +56,18 @@ final class DrainController {
         });
     }
 
-    /** Closes the serving gate permanently, because the process is about to stop. */
-    synchronized void drainForShutdown() {
-        stopping = true;
-        gate.close(
-                NotServingReason.DRAINING,
-                new HealthProblem(HealthProblem.DRAINING, "this node is stopping: use another one"));
+    /** Takes the node out of service permanently, because the process is about to stop. */
+    synchronized void beginStop(boolean keepServing) {
+        requested = true;
+        gate.announceStop();
+        if (!keepServing) {
+            gate.close(NotServingReason.DRAINING, ServingGate.STOPPING);
+        }
     }
 
     /** @throws ApiException NOT_READY when the process is about to stop */
     synchronized void end() {
-        if (stopping) {
+        if (gate.isStopping()) {
             throw new ApiException(ErrorCode.NOT_READY, self.nodeId() + " is stopping and cannot serve again");
         }
         if (requested) {

@@ -12,7 +12,6 @@ import io.raftkv.api.node.VersionResponse;
 import io.raftkv.api.node.WalResponse;
 import io.raftkv.command.StateHeader;
 import io.raftkv.node.cluster.NodeIdentity;
-import io.raftkv.node.cluster.NotServingReason;
 import io.raftkv.node.cluster.ServingGate;
 import io.raftkv.node.member.ClusterView;
 import io.raftkv.raft.DiskStall;
@@ -127,7 +126,7 @@ final class LocalNodeService implements NodeService {
                 replica.stateMachine.header(),
                 view.leader(),
                 view.failureTolerance(),
-                gate.isClosed(NotServingReason.DRAINING));
+                gate.isLeavingService());
     }
 
     @Override

@@ -15,6 +15,8 @@ import io.raftkv.node.member.ClusterService;
 import io.raftkv.node.token.TokenService;
 import io.raftkv.node.watch.WatchHub;
 import io.raftkv.raft.EngineOptions;
+import io.raftkv.raft.EngineRole;
+import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.RaftEngine;
 import java.io.IOException;
 import java.time.Duration;
@@ -146,18 +148,26 @@ public final class RunningNode implements AutoCloseable {
         }
     }
 
-    /** Transfers leadership if this node is the leader and another node can take over. */
-    public void yieldLeadership() {
+    /**
+     * Transfers leadership if another node can take over, and reports from now on that this node is not ready.
+     *
+     * @return whether the node keeps serving. Without another node that leads, it rejects new requests at once.
+     */
+    public boolean announceStop() {
         try {
             raft.transferProcedure.transferToBestSuccessor();
         } catch (RuntimeException e) {
             LOG.warn("could not transfer leadership before stopping reason={}", e.getMessage());
         }
+        EngineStatus status = raft.engine.status();
+        boolean keepsServing =
+                status.leader().isPresent() && status.role() != EngineRole.LEADER && !replica.gate.isFenced();
+        drainController.beginStop(keepsServing);
+        return keepsServing;
     }
 
-    /** Rejects new requests while in-flight requests continue. Returns when all watches have ended. */
-    public void drain() {
-        drainController.drainForShutdown();
+    /** Returns when all watches have ended. New ones are rejected. */
+    public void endWatches() {
         replica.watchHub.ifPresent(WatchHub::awaitEnded);
     }
 

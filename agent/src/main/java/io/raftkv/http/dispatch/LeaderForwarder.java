@@ -27,6 +27,9 @@ import org.slf4j.LoggerFactory;
 public final class LeaderForwarder {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderForwarder.class);
     private static final Duration ELECTION_WAIT_MAX = Duration.ofSeconds(3);
+    /** A read whose client can try another node waits only long enough for a leadership transfer. */
+    private static final Duration TRANSFER_WAIT_MAX = Duration.ofSeconds(1);
+
     private static final Duration PRECONNECT_INTERVAL = LeaderClient.IDLE_TIMEOUT.dividedBy(2);
 
     private final ClusterService cluster;
@@ -57,17 +60,17 @@ public final class LeaderForwarder {
     }
 
     /**
-     * Takes over a request that only the leader can serve, or a read that this node repeats after the election because
-     * its client would not try another node. Returns false for any other failure.
+     * Takes over a request that only the leader can serve, or a client's read that this node repeats after the election.
+     * Returns false for any other failure.
      */
     public boolean tryReroute(Exchange exchange, Throwable cause) {
         if (cause instanceof NotLeaderException notLeader) {
             forward(exchange, notLeader);
             return true;
         }
-        if (!exchange.protocol().clientsFailOver()
-                && cause instanceof ApiException read
-                && read.code() == ErrorCode.NO_LEADER) {
+        if (cause instanceof ApiException read
+                && read.code() == ErrorCode.NO_LEADER
+                && (!exchange.protocol().clientsFailOver() || exchange.route().isData())) {
             await(new Waiter(exchange, read));
             return true;
         }
@@ -150,7 +153,7 @@ public final class LeaderForwarder {
         if (exchange.hasResponded()) {
             return;
         }
-        if (waitedTooLong(exchange)) {
+        if (waitedTooLong(waiter)) {
             reject(waiter);
             return;
         }
@@ -159,8 +162,11 @@ public final class LeaderForwarder {
         nextPoll.schedule();
     }
 
-    private boolean waitedTooLong(Exchange exchange) {
-        return System.nanoTime() - exchange.attemptNanos() > waitNanosMax;
+    private boolean waitedTooLong(Waiter waiter) {
+        boolean brief =
+                waiter.readFailure() != null && waiter.exchange().protocol().clientsFailOver();
+        return System.nanoTime() - waiter.exchange().attemptNanos()
+                > (brief ? Math.min(waitNanosMax, TRANSFER_WAIT_MAX.toNanos()) : waitNanosMax);
     }
 
     /** Dispatches the waiting requests if a leader is known. */

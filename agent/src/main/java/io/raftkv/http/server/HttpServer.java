@@ -1,14 +1,17 @@
 package io.raftkv.http.server;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.raftkv.api.HealthProblem;
 import io.raftkv.auth.Authenticator;
 import io.raftkv.config.LoadedConfig;
 import io.raftkv.http.connection.PortCertificateMonitor;
 import io.raftkv.metrics.Metrics;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
+import org.eclipse.jetty.util.component.Graceful;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,6 +19,12 @@ import org.slf4j.LoggerFactory;
 /** The agent's HTTP interface, listening from {@link #start} until {@link #close}. */
 public final class HttpServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
+
+    /** A load balancer that checks every second needs three failures to give up a node. */
+    private static final Duration LINGER_MAX = Duration.ofMillis(3500);
+
+    private static final Duration QUIET_PERIOD = Duration.ofSeconds(1);
+    private static final Duration QUIET_POLL = Duration.ofMillis(50);
 
     private final Server server;
     private final ServerConnector connector;
@@ -67,6 +76,24 @@ public final class HttpServer implements AutoCloseable {
     /** Returns the bound port. */
     public int port() {
         return connector.getLocalPort();
+    }
+
+    /**
+     * Serves until no more key-value requests arrive, or until load balancers have had time to see that the node is not
+     * ready. Connections stay open meanwhile: a client that reconnects just as the port closes would lose its request.
+     */
+    public void awaitClientsGone() {
+        long deadlineNanos = System.nanoTime() + LINGER_MAX.toNanos();
+        while (assembly.inFlight().sinceLastDataRequest().compareTo(QUIET_PERIOD) < 0
+                && System.nanoTime() - deadlineNanos < 0) {
+            Uninterruptibles.sleepUninterruptibly(QUIET_POLL);
+        }
+    }
+
+    /** Closes the ports. Each open connection is still served, and closed after its next response or a second without one. */
+    @SuppressWarnings("FutureReturnValueIgnored") // close() waits for the connections.
+    public void stopAccepting() {
+        Graceful.shutdown(server);
     }
 
     /** Stops accepting connections, waits up to five seconds for in-flight requests, and shuts down. */

@@ -184,6 +184,10 @@ final class HttpServerAssembler {
         return components;
     }
 
+    InFlightRequests inFlight() {
+        return inFlight;
+    }
+
     ServerConnector assemble(Server server, QueuedThreadPool pool, Authenticator authenticator) throws IOException {
         LimitsConfig limits = config.limits();
         long heapBytes = Runtime.getRuntime().maxMemory();

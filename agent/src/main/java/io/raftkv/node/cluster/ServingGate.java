@@ -15,7 +15,11 @@ import java.util.function.Predicate;
  */
 public final class ServingGate {
 
+    public static final HealthProblem STOPPING =
+            new HealthProblem(HealthProblem.DRAINING, "this node is stopping: use another one");
+
     private volatile Map<NotServingReason, HealthProblem> closed = Map.of();
+    private volatile boolean stopping;
 
     /** Closes the gate; a later problem for the same reason replaces the earlier. */
     public synchronized void close(NotServingReason reason, HealthProblem problem) {
@@ -31,6 +35,20 @@ public final class ServingGate {
         next.putAll(closed);
         next.remove(reason);
         closed = next.isEmpty() ? Map.of() : next;
+    }
+
+    /** Makes the node not ready, but leaves the gate open for clients that have not moved yet. */
+    public void announceStop() {
+        stopping = true;
+    }
+
+    public boolean isStopping() {
+        return stopping;
+    }
+
+    /** Returns whether the node is drained or stopping, and must therefore not lead. */
+    public boolean isLeavingService() {
+        return stopping || isClosed(NotServingReason.DRAINING);
     }
 
     public boolean isClosed(NotServingReason reason) {
@@ -80,7 +98,7 @@ public final class ServingGate {
                         new ApiException(entry.getKey().code(), entry.getValue().text()));
     }
 
-    /** Returns the problems that keep the gate closed, optionally only those that need an operator. */
+    /** Returns the problems that keep the node from being ready, optionally only those that need an operator. */
     public List<HealthProblem> problems(boolean faultsOnly) {
         List<HealthProblem> problems = new ArrayList<>();
         closed.forEach((reason, problem) -> {
@@ -88,6 +106,9 @@ public final class ServingGate {
                 problems.add(problem);
             }
         });
+        if (stopping && !faultsOnly && !problems.contains(STOPPING)) {
+            problems.add(STOPPING);
+        }
         return problems;
     }
 }

@@ -152,7 +152,7 @@ public final class HelloHandler {
                 sample == null ? null : (Long) sample.index(),
                 knowsYou,
                 gate.isClosed(NotServingReason.REMOVED),
-                suspended || gate.isClosed(NotServingReason.DRAINING),
+                suspended || gate.isLeavingService(),
                 you,
                 status.leader().map(Object::toString).orElse(null),
                 storage.get(),

@@ -2,6 +2,7 @@ package io.raftkv.node.watch;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
+import io.raftkv.node.cluster.ServingGate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -72,7 +73,7 @@ final class WatcherRegistry {
         all.add(watcher);
         watcher.bookmarkDueNanos = watcher.openedNanos
                 + watcher.request.timeout().orElse(limits.bookmark()).toNanos();
-        node.rejection()
+        rejection()
                 .filter(rejection -> rejection.code() != ErrorCode.DRAINING || endsWithDrain(watcher))
                 .ifPresentOrElse(
                         rejection -> watchDispatcher.end(watcher, WatchDispatcher.terminationFor(rejection)),
@@ -85,6 +86,14 @@ final class WatcherRegistry {
 
     void beginShutdown() {
         stopping = true;
+    }
+
+    /** A stopping node ends its watches while it still serves other requests. */
+    private Optional<ApiException> rejection() {
+        Optional<ApiException> rejection = node.rejection();
+        return rejection.isEmpty() && stopping
+                ? Optional.of(new ApiException(ErrorCode.DRAINING, ServingGate.STOPPING.text()))
+                : rejection;
     }
 
     private boolean endsWithDrain(Watcher watcher) {
@@ -183,7 +192,7 @@ final class WatcherRegistry {
     }
 
     private void checkServingGate() {
-        Optional<ApiException> rejection = node.rejection();
+        Optional<ApiException> rejection = rejection();
         if (rejection.isEmpty()) {
             drainBatchSize = 0;
             return;

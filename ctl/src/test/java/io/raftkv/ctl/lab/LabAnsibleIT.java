@@ -28,7 +28,7 @@ final class LabAnsibleIT {
             --extra-vars={"raftkv_hosts": ["node1", "node2", "node4", "node6"]}""";
     private static final String NEW_HOST = "raftkv_nodes: {hosts: {node5: {raftkv_zone: a, raftkv_spare: true}}}";
 
-    /** Writes to each node that reports that it is ready, and logs every response's status and body without a retry. */
+    /** Writes to each node that reports that it is ready, and logs the result unless the connection was refused. */
     private static final String WRITER = """
             cd /home/deploy
             sed 's/^/Authorization: Bearer /' raftkv-tokens/prod/app.token >/root/header
@@ -36,7 +36,8 @@ final class LabAnsibleIT {
             until [ -e /root/stop ]; do
                 for node in node1 node2 node3; do
                     call -f -o /dev/null "https://$node:8080/ready" || continue
-                    echo $(call -w '%{http_code} ' -o /root/body -X PUT -d 1 "https://$node:8080/keys/app/$node"; cat /root/body)
+                    status=$(call -w '%{http_code}' -o /root/body -X PUT -d 1 "https://$node:8080/keys/app/$node")
+                    [ $? = 7 ] || echo $status $(cat /root/body)
                 done
             done
             """;
@@ -309,11 +310,7 @@ final class LabAnsibleIT {
             Files.createFile(stop);
             writer.waitFor();
         }
-        // A drain can begin between the check and the write. That response tells a client to use the next node.
-        assertThat(Files.readAllLines(statuses))
-                .filteredOn(response -> !response.startsWith("20"))
-                .allMatch(response -> response.startsWith("503") && response.contains("\"DRAINING\""))
-                .hasSizeLessThanOrEqualTo(3); // one for each node
+        assertThat(Files.readAllLines(statuses)).allMatch(response -> response.startsWith("20"));
         return result;
     }
 }

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
         name = "restart",
         description = {
             "Restart one node, or perform a rolling restart of all nodes.",
-            "Each node is drained and restarted, and must catch up before the next node is restarted."
+            "Each node lets its clients move to the others, restarts, and must catch up before the next node is restarted."
                     + " The leader is restarted last.",
             "If the command is interrupted, continue with 'raftkvctl op resume' or roll back with 'raftkvctl op"
                     + " abort'.",

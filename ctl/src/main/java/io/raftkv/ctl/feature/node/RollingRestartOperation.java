@@ -73,16 +73,14 @@ public final class RollingRestartOperation extends RollingOperation<RollingUpdat
             if (node.hung()) {
                 return "stop " + serviceLabel + ", which runs and does not answer, start it, let it catch up";
             }
-            return (node.bootId() == null
-                            ? "start " + serviceLabel + ", which is down"
-                            : "drain it, restart " + serviceLabel)
+            return (node.bootId() == null ? "start " + serviceLabel + ", which is down" : "restart " + serviceLabel)
                     + ", let it catch up";
         }
 
         @Override
         public String description(RollingUpdateTarget node) {
             String serviceLabel = service.apply(node.id());
-            String action = "drain, restart " + serviceLabel;
+            String action = "restart " + serviceLabel;
             if (node.hung()) {
                 action = "restart the unresponsive " + serviceLabel;
             } else if (node.bootId() == null) {

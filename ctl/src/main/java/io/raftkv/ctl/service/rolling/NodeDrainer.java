@@ -59,8 +59,12 @@ public final class NodeDrainer {
         }
     }
 
-    /** @return the new or intended leader, or empty if there is no candidate */
-    private Optional<String> transferLeadership(Consumer<String> listener) {
+    /**
+     * Makes one attempt to transfer leadership away from the node. The agent tries again when it is drained or stopped.
+     *
+     * @return the new or intended leader, or empty if there is no candidate
+     */
+    Optional<String> transferLeadership(Consumer<String> listener) {
         ClusterStatus status = cluster.status();
         if (!status.leader().equals(node)) {
             return Optional.of(status.leader());
@@ -74,8 +78,7 @@ public final class NodeDrainer {
                 if (e.exitCode() == ExitCode.LOCKED || e.exitCode() == ExitCode.ACCESS_DENIED) {
                     throw e;
                 }
-                listener.accept("leadership could not be transferred yet: "
-                        + e.getMessage()); // the drain request retries the transfer
+                listener.accept("leadership could not be transferred yet: " + e.getMessage());
             }
         });
         return successor;

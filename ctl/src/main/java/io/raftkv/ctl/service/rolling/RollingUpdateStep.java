@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Updates one node while the others keep serving: drains, stops, modifies, starts and monitors it. If the node is
+ * Updates one node while the others keep serving: stops, modifies, starts and monitors it. If the node is
  * unhealthy afterward, its change is rolled back and the operation stops.
  *
  * @param later the nodes that are updated after this one
@@ -113,7 +113,8 @@ record RollingUpdateStep(
         listener.note("checking that the cluster keeps quorum without this node");
         QuorumSafetyCheck.require(cluster, id(), outageAccepted, listener::note);
         if (isUp()) {
-            new NodeDrainer(cluster, id(), edit.prefersUpdatedLeader() ? before : Set.of()).run(listener::note);
+            new NodeDrainer(cluster, id(), edit.prefersUpdatedLeader() ? before : Set.of())
+                    .transferLeadership(listener::note);
             QuorumSafetyCheck.require(cluster, id(), outageAccepted, listener::note);
         }
         listener.note("its service is stopping");

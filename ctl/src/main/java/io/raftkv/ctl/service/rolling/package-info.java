@@ -1,5 +1,5 @@
 /**
- * Rolling updates: drains, changes and restarts one node at a time while preserving quorum.
+ * Rolling updates: stops, changes and restarts one node at a time while preserving quorum.
  *
  * <p>{@link io.raftkv.ctl.service.rolling.RollingUpdatePlan} builds the steps of a restart, upgrade or configuration
  * change, and a {@link io.raftkv.ctl.service.rolling.NodeUpdate} defines the change to each node.

@@ -159,10 +159,10 @@ final class NodeDrainCommandTest {
         assertThat(run.outLines())
                 .containsSubsequence(
                         "PLAN  Restart 4 nodes of prod, one after another",
-                        "  1. node3: drain, restart service raftkv on host3, wait for the node to catch up",
-                        "  2. node1: drain, restart service raftkv on host1, wait for the node to catch up")
+                        "  1. node3: restart service raftkv on host3, wait for the node to catch up",
+                        "  2. node1: restart service raftkv on host1, wait for the node to catch up")
                 .contains(
-                        "  4. node2: transfer leadership, drain, restart service raftkv on host2, wait for the node to catch up");
+                        "  4. node2: transfer leadership, restart service raftkv on host2, wait for the node to catch up");
         assertThat(run.err()).endsWith("DRY RUN: nothing changed\n");
     }
 
