@@ -30,6 +30,10 @@ final class RocksDatabase implements AutoCloseable {
     private static final long LARGEST_MEMTABLE_BYTES = 64 << 20;
     private static final int BLOCK_BYTES = 8 << 10;
     private static final double BLOOM_BITS_PER_KEY = 10;
+
+    /** Most keys that are read are not in the memtable, whose search is slower than a filter. */
+    private static final double MEMTABLE_BLOOM_SHARE = 0.02;
+
     /**
      * A table's index or filter must fit into one shard of the cache, or every read loads it again. With long keys, an
      * index can have tens of megabytes, whereas RocksDB's default shards can be as small as 512 KiB.
@@ -138,6 +142,8 @@ final class RocksDatabase implements AutoCloseable {
                 .setTableFormatConfig(table)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setWriteBufferSize(memtableBytes)
+                .setMemtablePrefixBloomSizeRatio(MEMTABLE_BLOOM_SHARE)
+                .setMemtableWholeKeyFiltering(true)
                 .setLevelCompactionDynamicLevelBytes(true);
     }
 

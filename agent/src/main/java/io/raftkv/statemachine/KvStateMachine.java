@@ -1,10 +1,13 @@
 package io.raftkv.statemachine;
 
 import io.raftkv.command.Bytes;
+import io.raftkv.command.Command;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.CommandResult;
+import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.Lineage;
 import io.raftkv.command.LogPosition;
+import io.raftkv.command.Mutation;
 import io.raftkv.command.StateHash;
 import io.raftkv.command.StateHeader;
 import io.raftkv.command.TermStart;
@@ -74,7 +77,9 @@ public final class KvStateMachine {
             lineage = lineage(keySpace);
         }
         cachedStateHash = null;
-        PendingState pending = new PendingState(keySpace, before, consul, revisions, recent, hasher, listener);
+        BatchReadCache reads = new BatchReadCache(keySpace);
+        reads.prefetch(keysToRead(entries));
+        PendingState pending = new PendingState(reads, before, consul, revisions, recent, hasher, listener);
         BatchApplier applier = new BatchApplier(pending);
         List<List<CommandResult>> results = new ArrayList<>(entries.size());
         for (CommittedEntry entry : entries) {
@@ -100,6 +105,23 @@ public final class KvStateMachine {
                 pending.appliedChanges(),
                 after,
                 pending.history().losses());
+    }
+
+    /** Returns the keys whose values the entries' plain writes will have to read from the store. */
+    private List<Bytes> keysToRead(List<CommittedEntry> entries) {
+        List<Bytes> keys = new ArrayList<>();
+        for (CommittedEntry entry : entries) {
+            for (Command command : entry.group().commands()) {
+                if (command instanceof Command.Write write && write.space() == KeyNamespace.DATA) {
+                    for (Mutation mutation : write.mutations()) {
+                        if (revisions.isPresent() || !recent.contains(mutation.key())) {
+                            keys.add(mutation.key());
+                        }
+                    }
+                }
+            }
+        }
+        return keys;
     }
 
     /** Applies an entry, and updates the lineage if the entry starts a term or an epoch. */

@@ -62,7 +62,7 @@ final class PendingState {
             ValueMetadataCache recent,
             StateHasher hasher,
             Consumer<KeyChange> listener) {
-        this.state = new OverlayReader(revisions.isPresent() ? new LastValueCache(before) : before, changeSet);
+        this.state = new OverlayReader(before, changeSet);
         this.history = new PendingHistory(this, revisions);
         this.recent = recent;
         this.hasher = hasher;

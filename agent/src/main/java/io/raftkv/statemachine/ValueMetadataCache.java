@@ -26,6 +26,10 @@ final class ValueMetadataCache {
 
     private final int slotsMax;
     private Bytes[] keys = new Bytes[SLOTS_MIN];
+
+    /** Spares a lookup the memory accesses to compare other keys. */
+    private int[] keyHashes = new int[SLOTS_MIN];
+
     private long[] metadata = new long[SLOTS_MIN * LONGS_PER_SLOT];
     private int evictions;
 
@@ -45,6 +49,10 @@ final class ValueMetadataCache {
                 metadata[offset + 1],
                 new StateHash(metadata[offset + 2], metadata[offset + 3]),
                 null);
+    }
+
+    boolean contains(Bytes key) {
+        return find(key) >= 0;
     }
 
     void put(KeyNamespace keyNamespace, Bytes key, ValueMetadata value) {
@@ -75,6 +83,7 @@ final class ValueMetadataCache {
 
     void clear() {
         keys = new Bytes[SLOTS_MIN];
+        keyHashes = new int[SLOTS_MIN];
         metadata = new long[SLOTS_MIN * LONGS_PER_SLOT];
         evictions = 0;
     }
@@ -82,7 +91,7 @@ final class ValueMetadataCache {
     private int find(Bytes key) {
         int first = firstSlot(key);
         for (int slot = first; slot < first + WAYS; slot++) {
-            if (key.equals(keys[slot])) {
+            if (keyHashes[slot] == key.hashCode() && key.equals(keys[slot])) {
                 return slot;
             }
         }
@@ -109,6 +118,7 @@ final class ValueMetadataCache {
             free--;
         }
         System.arraycopy(keys, first, keys, first + 1, free - first);
+        System.arraycopy(keyHashes, first, keyHashes, first + 1, free - first);
         System.arraycopy(
                 metadata,
                 first * LONGS_PER_SLOT,
@@ -116,6 +126,7 @@ final class ValueMetadataCache {
                 (first + 1) * LONGS_PER_SLOT,
                 (free - first) * LONGS_PER_SLOT);
         keys[first] = key;
+        keyHashes[first] = key.hashCode();
         return first;
     }
 
@@ -124,6 +135,7 @@ final class ValueMetadataCache {
         Bytes[] oldKeys = keys;
         long[] oldMetadata = metadata;
         keys = new Bytes[oldKeys.length * 2];
+        keyHashes = new int[keys.length];
         metadata = new long[oldMetadata.length * 2];
         evictions = 0;
         for (int i = oldKeys.length - 1; i >= 0; i--) {
