@@ -3,9 +3,17 @@ package io.raftkv.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.command.Bytes;
+import io.raftkv.command.Command;
+import io.raftkv.command.CommandGroup;
+import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.LogPosition;
+import io.raftkv.command.Mutation;
 import io.raftkv.raft.Await;
+import io.raftkv.statemachine.KvStateMachine;
+import io.raftkv.statemachine.MemoryKeySpace;
 import io.raftkv.statemachine.StoredValue;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -28,6 +36,33 @@ final class ReadCacheTest {
 
     private static ReadCache cache(long entries, long bytes) {
         return new ReadCache(true, entries, bytes, Duration.ZERO);
+    }
+
+    @Test
+    void shouldServeAViewOnlyValuesThatItHas() {
+        ReadCache cache = cache(100, 1 << 20);
+        MemoryKeySpace latest = new MemoryKeySpace();
+        KvStateMachine machine = new KvStateMachine(latest);
+        CommandGroup put = new CommandGroup(
+                0,
+                List.of(new Command.Write(KeyNamespace.DATA, List.of(), List.of(new Mutation.Put(KEY, Bytes.EMPTY)))));
+        machine.apply(new LogPosition(1, 1), put);
+        cache.reflects(1);
+        MemoryKeySpace older = latest.copy();
+        assertThat(cache.get(KEY, older, latest).revision()).isEqualTo(1);
+
+        machine.apply(new LogPosition(1, 2), put);
+        MemoryKeySpace newer = latest.copy();
+        assertThat(cache.get(KEY, newer, latest).revision())
+                .as("before the cache is updated")
+                .isEqualTo(2);
+
+        cache.applied(KEY, value(2, 0));
+        cache.reflects(2);
+        assertThat(cache.get(KEY, older, latest).revision()).isEqualTo(1);
+        int readsBefore = newer.dataReads() + latest.dataReads();
+        assertThat(cache.get(KEY, newer, latest).revision()).isEqualTo(2);
+        assertThat(newer.dataReads() + latest.dataReads()).isEqualTo(readsBefore);
     }
 
     /** Otherwise a fill that reads before a commit and finishes after it would cache the old value permanently. */

@@ -21,9 +21,12 @@ import io.raftkv.command.StateHeader;
 import io.raftkv.util.InvariantViolation;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests how the state machine applies commands. {@link Written} has the revision counter after a write, and
@@ -291,6 +294,28 @@ class KvStateMachineTest {
         keySpace.commit(corruption, keySpace.header());
 
         assertThat(StateTotals.of(keySpace).matches(keySpace.header())).isFalse();
+    }
+
+    /** The larger values overflow the memory for a batch's reads. */
+    @ParameterizedTest
+    @ValueSource(ints = {10, 20_000})
+    void shouldReadEachReplacedValueOfALargeWriteOnceAndKeepTheTotalsRight(int valueBytes) {
+        List<Bytes> keys =
+                IntStream.range(0, 600).mapToObj(i -> Bytes.utf8("key" + i)).toList();
+        apply(new Command.EnableHistory(60_000, 1 << 30, 0));
+        write(keys.stream()
+                .limit(500)
+                .map(key -> put(key, "v".repeat(valueBytes)))
+                .toArray(Mutation[]::new));
+        int readsBefore = keySpace.dataReads();
+
+        Written result = (Written) write(keys.stream()
+                .flatMap(key -> Stream.of(delete(key), put(key, "new")))
+                .toArray(Mutation[]::new));
+
+        assertThat(keySpace.dataReads() - readsBefore).isBetween(600, valueBytes == 10 ? 600 : 900);
+        assertThat(result.mutations()).filteredOn(MutationResult::existed).hasSize(500);
+        assertThat(StateTotals.of(keySpace).matches(keySpace.header())).isTrue();
     }
 
     private CommandResult write(Mutation... mutations) {

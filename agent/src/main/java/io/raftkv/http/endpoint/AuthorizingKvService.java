@@ -23,6 +23,7 @@ import io.raftkv.node.ReadConsistency;
 import io.raftkv.node.TransactionService;
 import io.raftkv.node.expiry.SessionService;
 import io.raftkv.node.revision.RevisionReader;
+import io.raftkv.node.revision.RevisionReaderCache;
 import io.raftkv.node.watch.WatchHub;
 import io.raftkv.node.watch.WatchRequest;
 import io.raftkv.node.watch.WatchSink;
@@ -54,6 +55,7 @@ public final class AuthorizingKvService {
     private final TransactionService views;
     private final SessionService sessions;
     private final Optional<WatchHub> watches;
+    private final RevisionReaderCache oldRevisions = new RevisionReaderCache();
 
     /** @param watches empty if watches are disabled */
     public AuthorizingKvService(
@@ -155,7 +157,7 @@ public final class AuthorizingKvService {
         requireReadable(exchange.caller(), query.range(), "list");
         return kv.scan(exchange.memory(), consistency, view -> {
             long pinned = revision.orElse(view.header().revision());
-            return ListPage.read(RevisionReader.at(view, pinned, query.range()), pinned, query);
+            return ListPage.read(oldRevisions.at(view, pinned, query.range()), pinned, query);
         });
     }
 

@@ -21,6 +21,7 @@ import io.raftkv.metrics.StorageOperation;
 import io.raftkv.node.ReadConsistency;
 import io.raftkv.node.RevisionServices;
 import io.raftkv.node.TransactionService;
+import io.raftkv.node.revision.RevisionReaderCache;
 import io.raftkv.node.watch.ProgressRequest;
 import io.raftkv.node.watch.WatchHub;
 import io.raftkv.node.watch.WatchRequest;
@@ -56,6 +57,7 @@ final class AuthorizingEtcdService {
     private final Optional<WatchHub> watches;
     private final EtcdResponses responses;
     private final RangeCounter counter = new RangeCounter();
+    private final RevisionReaderCache oldRevisions = new RevisionReaderCache();
     /** The revision of the last write whose response this node has relayed, possibly before applying it. */
     private final AtomicLong relayedRevision = new AtomicLong();
 
@@ -93,7 +95,7 @@ final class AuthorizingEtcdService {
     /** Responds with a range of any size. If the future fails, nothing has been sent. */
     CompletableFuture<?> list(Exchange exchange, RangeOperation.Read read, long revision, boolean serializable) {
         require(exchange.caller(), Role.READ, read.range());
-        RangeListing listing = new RangeListing(read, revision);
+        RangeListing listing = new RangeListing(read, revision, oldRevisions);
         return metrics.recordList(() -> ChunkedResponse.fromView(
                 exchange,
                 transactions,
@@ -114,7 +116,9 @@ final class AuthorizingEtcdService {
                 .forEach(read ->
                         revisions.put(read, requests.get(revisions.size()).getRevision()));
         Function<KeySpaceReader, CommandResult.Branched> query = view -> outcome(RangeTransactionEvaluator.read(
-                view, transaction, read -> RangeListing.stateAt(view, revisions.get(read), read.range())));
+                view,
+                transaction,
+                read -> RangeListing.stateAt(oldRevisions, view, revisions.get(read), read.range())));
         ReadConsistency consistency =
                 consistency(!requests.isEmpty() && requests.stream().allMatch(Etcd.RangeRequest::getSerializable));
         boolean scans = requests.size() + transaction.allConditions().size() > 2

@@ -10,7 +10,7 @@ import io.raftkv.command.RangeOperation;
 import io.raftkv.http.codec.EtcdError;
 import io.raftkv.http.codec.ResponseChunk;
 import io.raftkv.http.etcd.proto.Etcd;
-import io.raftkv.node.revision.RevisionReader;
+import io.raftkv.node.revision.RevisionReaderCache;
 import io.raftkv.statemachine.KeySpaceReader;
 import java.util.Objects;
 import java.util.Optional;
@@ -26,6 +26,7 @@ final class RangeListing {
 
     private final RangeOperation.Read read;
     private final long requestedRevision;
+    private final RevisionReaderCache oldRevisions;
     private long scannedKeys;
     private long selectedKeys;
     private long unsentBytes;
@@ -33,22 +34,24 @@ final class RangeListing {
     private Bytes firstOmitted;
 
     /** @param requestedRevision 0 for the current revision */
-    RangeListing(RangeOperation.Read read, long requestedRevision) {
+    RangeListing(RangeOperation.Read read, long requestedRevision, RevisionReaderCache oldRevisions) {
         this.read = read;
+        this.oldRevisions = oldRevisions;
         this.requestedRevision = requestedRevision;
     }
 
     /** Returns the state that a request with this revision reads. */
-    static KeySpaceReader stateAt(KeySpaceReader view, long revision, KeyRange range) {
+    static KeySpaceReader stateAt(
+            RevisionReaderCache oldRevisions, KeySpaceReader view, long revision, KeyRange range) {
         if (revision > view.header().revision()) {
             throw EtcdError.FUTURE_REVISION.exception();
         }
-        return revision <= 0 ? view : RevisionReader.at(view, revision, range);
+        return revision <= 0 ? view : oldRevisions.at(view, revision, range);
     }
 
     ResponseChunk first(KeySpaceReader view, EtcdResponses responses, RangeCounter counter) {
         Chunk chunk = new Chunk();
-        Function<KeyRange, KeySpaceReader> stateFor = range -> stateAt(view, requestedRevision, range);
+        Function<KeyRange, KeySpaceReader> stateFor = range -> stateAt(oldRevisions, view, requestedRevision, range);
         stateFor.apply(read.range())
                 .scanData(read.range(), read.descending(), (key, value) -> measure(value.toEntry(key), chunk));
         long revision = view.header().revision();
@@ -83,10 +86,11 @@ final class RangeListing {
 
     ResponseChunk next(KeySpaceReader view, Bytes start) {
         Chunk chunk = new Chunk();
-        stateAt(view, requestedRevision, from(start)).scanData(from(start), read.descending(), (key, value) -> {
-            KeyEntry entry = value.toEntry(key);
-            return !key.equals(firstOmitted) && (!read.selects(entry) || chunk.tryAdd(entry));
-        });
+        stateAt(oldRevisions, view, requestedRevision, from(start))
+                .scanData(from(start), read.descending(), (key, value) -> {
+                    KeyEntry entry = value.toEntry(key);
+                    return !key.equals(firstOmitted) && (!read.selects(entry) || chunk.tryAdd(entry));
+                });
         view.reserveMemory(chunk.bytes);
         return new ResponseChunk(Bytes.wrap(chunk.fields.build().toByteArray()), Optional.ofNullable(chunk.next));
     }

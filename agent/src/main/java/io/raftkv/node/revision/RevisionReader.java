@@ -29,13 +29,16 @@ public final class RevisionReader implements KeySpaceReader {
 
     private final KeySpaceReader view;
     private final KeySpaceReader merged;
-    private final NavigableMap<Bytes, ChangedKey> changed = new TreeMap<>();
-    private long heapBytes;
+    private final NavigableMap<Bytes, ChangedKey> changed;
 
     /** @param revision the key's revision at the time that is read, or 0 if the key was absent */
-    private record ChangedKey(long revision, boolean existsNow) {}
+    record ChangedKey(long revision, boolean existsNow) {}
 
-    private RevisionReader(KeySpaceReader view) {
+    /** The keys of a range that changed after some revision, up to {@code upTo}. */
+    record Changes(KeyRange range, long upTo, NavigableMap<Bytes, ChangedKey> keys) {}
+
+    private RevisionReader(KeySpaceReader view, NavigableMap<Bytes, ChangedKey> changed) {
+        this.changed = changed;
         this.view = view;
         this.merged = new OverlayReader(view, new ReplacedValues());
     }
@@ -46,6 +49,15 @@ public final class RevisionReader implements KeySpaceReader {
      * @throws ApiException one of the {@link RevisionErrors}, or TOO_LARGE if too many of the range's keys have changed
      */
     public static KeySpaceReader at(KeySpaceReader view, long revision, KeyRange range) {
+        requireReadable(view, revision);
+        StoredValue single = range.isSingleKey() ? view.get(KeyNamespace.DATA, range.start()) : null;
+        if (single != null && single.revision() <= revision) {
+            return view;
+        }
+        return before(scanChanges(view, revision, range), view);
+    }
+
+    static void requireReadable(KeySpaceReader view, long revision) {
         long floor = RevisionsRecord.read(view)
                 .orElseThrow(RevisionErrors::notEnabled)
                 .floor();
@@ -56,34 +68,36 @@ public final class RevisionReader implements KeySpaceReader {
         if (revision > current) {
             throw RevisionErrors.future(revision, current);
         }
-        StoredValue single = range.isSingleKey() ? view.get(KeyNamespace.DATA, range.start()) : null;
-        if (single != null && single.revision() <= revision) {
-            return view;
-        }
-        RevisionReader reader = new RevisionReader(view);
-        ChangeRecord.scan(view, revision, current, change -> {
-            if (range.contains(change.key())) {
-                reader.add(change);
-            }
-            return true;
-        });
-        return reader.changed.isEmpty() ? view : reader;
     }
 
-    private void add(ChangeRecord change) {
-        ChangedKey earlier = changed.get(change.key());
-        int addedBytes = earlier == null ? HEAP_BYTES_PER_KEY + change.key().length() : 0;
-        view.reserveMemory(addedBytes);
-        changed.put(
-                change.key(),
-                new ChangedKey(earlier == null ? change.previous() : earlier.revision(), !change.deleted()));
-        heapBytes += addedBytes;
-        if (heapBytes > HEAP_BYTES_MAX) {
+    /** @param after the state at the end of the changes */
+    static KeySpaceReader before(Changes changes, KeySpaceReader after) {
+        return changes.keys().isEmpty() ? after : new RevisionReader(after, changes.keys());
+    }
+
+    static Changes scanChanges(KeySpaceReader view, long revision, KeyRange range) {
+        NavigableMap<Bytes, ChangedKey> keys = new TreeMap<>();
+        long[] heapBytes = {0};
+        ChangeRecord.scan(view, revision, view.header().revision(), change -> {
+            if (range.contains(change.key())) {
+                ChangedKey earlier = keys.get(change.key());
+                int addedBytes =
+                        earlier == null ? HEAP_BYTES_PER_KEY + change.key().length() : 0;
+                view.reserveMemory(addedBytes);
+                heapBytes[0] += addedBytes;
+                keys.put(
+                        change.key(),
+                        new ChangedKey(earlier == null ? change.previous() : earlier.revision(), !change.deleted()));
+            }
+            return heapBytes[0] <= HEAP_BYTES_MAX;
+        });
+        if (heapBytes[0] > HEAP_BYTES_MAX) {
             throw new ApiException(
                     ErrorCode.TOO_LARGE,
-                    "at least " + changed.size()
+                    "at least " + keys.size()
                             + " of these keys have changed since that revision: read a smaller range or a later revision, or raise limits.memory");
         }
+        return new Changes(range, view.header().revision(), keys);
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.KeyRange;
 import io.raftkv.command.RangeOperation;
 import io.raftkv.http.FakeNode;
+import io.raftkv.node.revision.RevisionReaderCache;
 import io.raftkv.statemachine.ChangeSet;
 import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.MemoryKeySpace;
@@ -34,7 +35,7 @@ final class RangeListingTest {
         KeySpaceReader view = new OverlayReader(new MemoryKeySpace(), keys);
         RangeOperation.Read all =
                 new RangeOperation.Read(KeyRange.ALL, List.of(), KeyField.KEY, false, Long.MAX_VALUE, true);
-        return new RangeListing(all, 0)
+        return new RangeListing(all, 0, new RevisionReaderCache())
                 .first(view, new EtcdResponses(new FakeNode(), view::header), new RangeCounter())
                 .content()
                 .unsafeArray();

@@ -38,6 +38,8 @@ final class RevisionHistoryModelTest {
     private final MemoryKeySpace state = new MemoryKeySpace();
     private final KvStateMachine machine = new KvStateMachine(state, this::record);
 
+    private final RevisionReaderCache cache = new RevisionReaderCache(0);
+
     private void record(KeyChange change) {
         if (change.space() == KeyNamespace.DATA) {
             NavigableMap<Bytes, StoredValue> next =
@@ -58,7 +60,12 @@ final class RevisionHistoryModelTest {
                 checkRecords(history);
                 checkChanges(history.floor());
                 for (long revision = history.floor(); revision <= state.header().revision(); revision++) {
-                    checkRead(revision, random.range());
+                    KeyRange range = random.range();
+                    checkRead(RevisionReader.at(state, revision, range), revision, range);
+                }
+                // The floor rarely moves, so most of these reads reuse the scan of an earlier state.
+                for (KeyRange range : List.of(KeyRange.ALL, random.range())) {
+                    checkRead(cache.at(state, history.floor(), range), history.floor(), range);
                 }
             });
         }
@@ -67,8 +74,7 @@ final class RevisionHistoryModelTest {
                 .hasMessageContaining("compacted");
     }
 
-    private void checkRead(long revision, KeyRange range) {
-        KeySpaceReader old = RevisionReader.at(state, revision, range);
+    private void checkRead(KeySpaceReader old, long revision, KeyRange range) {
         NavigableMap<Bytes, StoredValue> expected =
                 new TreeMap<>(states.floorEntry(revision).getValue());
         expected.keySet().removeIf(key -> !range.contains(key));

@@ -13,9 +13,9 @@ public final class LosslessUtf8 {
     /** @throws IllegalArgumentException if the text has an unpaired surrogate, which Java would silently replace */
     public static byte[] encode(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        boolean wellFormed = text.chars().noneMatch(each -> Character.isSurrogate((char) each))
-                || new String(bytes, StandardCharsets.UTF_8).equals(text);
-        Check.argument(wellFormed, "a string contains an unpaired surrogate; encode binary data as base64");
+        Check.argument(
+                new String(bytes, StandardCharsets.UTF_8).equals(text),
+                "a string contains an unpaired surrogate; encode binary data as base64");
         return bytes;
     }
 

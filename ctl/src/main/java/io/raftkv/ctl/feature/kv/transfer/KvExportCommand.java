@@ -23,11 +23,14 @@ import io.raftkv.disk.OutputMode;
 import io.raftkv.disk.UserPath;
 import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -271,7 +274,8 @@ public final class KvExportCommand extends CtlCommand {
                 return Optional.of("the key resolves to a path outside the directory");
             }
             Path directory = folder ? file : file.getParent();
-            for (Path parent = directory; !parent.equals(root); parent = parent.getParent()) {
+            boolean directoryExists = Files.isDirectory(directory);
+            for (Path parent = directory; !directoryExists && !parent.equals(root); parent = parent.getParent()) {
                 if (Files.isRegularFile(parent)) {
                     return Optional.of(
                             "it collides with the key that was written to the file " + root.relativize(parent));
@@ -281,9 +285,15 @@ public final class KvExportCommand extends CtlCommand {
                 return Optional.of("it collides with longer keys that needed a directory of this name");
             }
             try {
-                Files.createDirectories(directory);
+                if (!directoryExists) {
+                    Files.createDirectories(directory);
+                }
                 if (!folder) {
-                    Files.write(Files.createFile(file, OWNER_ONLY), value);
+                    // Files.write would open the file again and truncate it, after which ext4 flushes it on close.
+                    try (OutputStream out = Channels.newOutputStream(Files.newByteChannel(
+                            file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), OWNER_ONLY))) {
+                        out.write(value);
+                    }
                 }
                 return Optional.empty();
             } catch (FileSystemException e) {
