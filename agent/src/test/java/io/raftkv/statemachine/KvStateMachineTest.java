@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.raftkv.command.Bytes;
+import io.raftkv.command.ClockReading;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.CommandResult;
@@ -302,7 +303,9 @@ class KvStateMachineTest {
     void shouldReadEachReplacedValueOfALargeWriteOnceAndKeepTheTotalsRight(int valueBytes) {
         List<Bytes> keys =
                 IntStream.range(0, 600).mapToObj(i -> Bytes.utf8("key" + i)).toList();
-        apply(new Command.EnableHistory(60_000, 1 << 30, 0));
+        machine.apply(
+                new LogPosition(1, ++index),
+                new CommandGroup(0, new ClockReading(1, 0), List.of(new Command.EnableHistory(60_000, 1 << 30, 0))));
         write(keys.stream()
                 .limit(500)
                 .map(key -> put(key, "v".repeat(valueBytes)))
