@@ -16,6 +16,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -110,6 +112,11 @@ public final class RebuildableKeySpace implements CheckpointableKeySpace {
     @Override
     public StoredValue get(KeyNamespace keyNamespace, Bytes key) {
         return read(keySpace -> keySpace.get(keyNamespace, key));
+    }
+
+    @Override
+    public Map<Bytes, Optional<StoredValue>> prefetch(List<Bytes> keys, long bytesMax) {
+        return new ParallelReader(this, bytesMax).read(keys);
     }
 
     @Override

@@ -1,15 +1,13 @@
 package io.raftkv.statemachine;
 
-import com.google.common.collect.Lists;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.KeyRange;
 import io.raftkv.command.StateHeader;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Caches the client values that one batch of entries reads. Reading the replaced value costs more than the rest of a
@@ -18,43 +16,19 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class BatchReadCache implements KeySpaceReader {
     private static final long BYTES_MAX = 4 << 20;
-    private static final int ENTRY_BYTES = 200;
 
-    /** Fewer reads take less time than waking another thread. */
-    private static final int KEYS_PER_TASK = 128;
-
-    private final KeySpaceReader state;
-    private final Map<Bytes, Optional<StoredValue>> values = new HashMap<>();
+    private final KeySpace state;
+    private final Map<Bytes, Optional<StoredValue>> values = new LinkedHashMap<>();
     private long bytes;
 
-    BatchReadCache(KeySpaceReader state) {
+    BatchReadCache(KeySpace state) {
         this.state = state;
     }
 
-    /** Reads as many of the keys as fit, on all cores. Their order lets neighbors share the store's blocks. */
+    /** Leaves half of the memory for other reads, because a full cache is cleared. */
     void prefetch(List<Bytes> keys) {
-        if (keys.size() < 2 * KEYS_PER_TASK) {
-            return;
-        }
-        AtomicLong total = new AtomicLong(bytes);
-        Lists.partition(keys.stream().sorted().toList(), KEYS_PER_TASK).parallelStream()
-                .map(part -> read(part, total))
-                .toList()
-                .forEach(values::putAll);
-        bytes = total.get();
-    }
-
-    private Map<Bytes, Optional<StoredValue>> read(List<Bytes> keys, AtomicLong total) {
-        Map<Bytes, Optional<StoredValue>> part = new HashMap<>();
-        for (Bytes key : keys) {
-            if (total.get() >= BYTES_MAX / 2) {
-                break;
-            }
-            StoredValue value = state.get(KeyNamespace.DATA, key);
-            total.addAndGet(sizeBytes(key, value));
-            part.put(key, Optional.ofNullable(value));
-        }
-        return part;
+        state.prefetch(keys, BYTES_MAX / 2)
+                .forEach((key, value) -> remember(KeyNamespace.DATA, key, value.orElse(null)));
     }
 
     @Override
@@ -75,13 +49,9 @@ final class BatchReadCache implements KeySpaceReader {
                 bytes = 0;
             }
             values.put(key, Optional.ofNullable(value));
-            bytes += sizeBytes(key, value);
+            bytes += KeySpace.heapBytes(key, value);
         }
         return value;
-    }
-
-    private static long sizeBytes(Bytes key, StoredValue value) {
-        return ENTRY_BYTES + key.length() + (value == null ? 0L : value.value().length());
     }
 
     @Override

@@ -2,6 +2,12 @@ package io.raftkv.rocks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.command.Bytes;
+import io.raftkv.command.Command;
+import io.raftkv.command.CommandGroup;
+import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.LogPosition;
+import io.raftkv.command.Mutation;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.statemachine.CommittedEntry;
 import io.raftkv.statemachine.KvStateMachine;
@@ -13,6 +19,8 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the state machine behaves identically on RocksDB and in memory, even across a snapshot. */
 class StateMachineOnRocksTest {
@@ -20,6 +28,33 @@ class StateMachineOnRocksTest {
 
     @TempDir
     private Path directory;
+
+    /** Only RocksDB prefetches the replaced values. The larger ones do not all fit. */
+    @ParameterizedTest
+    @ValueSource(ints = {10, 20_000})
+    void shouldApplyLargeWritesIdenticallyOnRocksDbAndInMemory(int valueBytes) throws Exception {
+        MemoryKeySpace memory = new MemoryKeySpace();
+        Random random = new Random(1);
+        try (RebuildableKeySpace state =
+                RebuildableKeySpace.empty(new LocalDisk(), directory.resolve("state"), SMALL)) {
+            for (int index = 1; index <= 3; index++) {
+                List<Mutation> mutations = random.ints(600, 0, 800)
+                        .mapToObj(number -> Bytes.utf8("key" + number))
+                        .<Mutation>map(key -> random.nextInt(4) == 0
+                                ? new Mutation.Delete(key)
+                                : new Mutation.Put(key, Bytes.wrap(new byte[valueBytes])))
+                        .toList();
+                List<CommittedEntry> entry = List.of(new CommittedEntry(
+                        new LogPosition(1, index),
+                        new CommandGroup(0, List.of(new Command.Write(KeyNamespace.DATA, List.of(), mutations)))));
+
+                // A new state machine has no cached metadata.
+                assertThat(new KvStateMachine(state).apply(entry).results())
+                        .isEqualTo(new KvStateMachine(memory).apply(entry).results());
+                assertThat(state.header()).isEqualTo(memory.header());
+            }
+        }
+    }
 
     @RepeatedTest(5)
     void shouldBehaveIdenticallyOnRocksDbAndInMemory() throws Exception {

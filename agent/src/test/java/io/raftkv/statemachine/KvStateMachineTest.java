@@ -316,7 +316,7 @@ class KvStateMachineTest {
                 .flatMap(key -> Stream.of(delete(key), put(key, "new")))
                 .toArray(Mutation[]::new));
 
-        assertThat(keySpace.dataReads() - readsBefore).isBetween(600, valueBytes == 10 ? 600 : 900);
+        assertThat(keySpace.dataReads() - readsBefore).isEqualTo(600);
         assertThat(result.mutations()).filteredOn(MutationResult::existed).hasSize(500);
         assertThat(StateTotals.of(keySpace).matches(keySpace.header())).isTrue();
     }

@@ -208,10 +208,11 @@ final class LimitsTest {
             try (RawClient client = server.client()) {
                 RawClient.Answer response = client.put("/keys/secret-key", "secret-value", "X-Request-ID: slow-1");
                 assertThat(response.header("Server-Timing")).contains("total;dur=");
-                Await.that(() -> !lines.list.isEmpty());
-                assertThat(lines.list.get(0).getFormattedMessage())
-                        .contains("slow operation", "route=/keys/{key}", "request_id=slow-1")
-                        .doesNotContain("secret");
+                // The server of an earlier test can still log its summary of the last second.
+                Await.that(() -> List.copyOf(lines.list).toString().contains("request_id=slow-1"));
+                assertThat(List.copyOf(lines.list).toString())
+                        .contains("slow operation", "route=/keys/{key}")
+                        .doesNotContain("secret", "/admin/backup");
             }
         } finally {
             logger.detachAppender(lines);
