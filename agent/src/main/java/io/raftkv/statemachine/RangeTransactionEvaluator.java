@@ -144,19 +144,18 @@ public final class RangeTransactionEvaluator {
     /** The deleted values count toward the limit, because the history copies them. A partial deletion always progresses. */
     private RangeResult delete(RangeOperation.Delete delete) {
         List<KeyEntry> deleted = new ArrayList<>();
-        Bytes[] next = {null};
+        boolean[] more = {false};
         state.scanData(delete.range(), false, (key, value) -> {
             KeyEntry entry = value.toEntry(key);
             if ((overlay.countKey() && overlay.countBytes(entry.sizeBytes()))
                     || (delete.partial() && deleted.isEmpty())) {
                 return deleted.add(entry);
             }
-            next[0] = require(delete.partial(), StepFailure.TOO_LARGE) ? key : null;
+            more[0] = require(delete.partial(), StepFailure.TOO_LARGE);
             return false;
         });
         deleted.forEach(entry -> overlay.delete(entry.key()));
-        return new RangeResult(
-                delete.returnsPrevious() ? deleted : List.of(), deleted.size(), next[0] != null, next[0]);
+        return new RangeResult(delete.returnsPrevious() ? deleted : List.of(), deleted.size(), more[0]);
     }
 
     /** Holds only the keys within the limit, so that finding the first of many keys needs little memory. */

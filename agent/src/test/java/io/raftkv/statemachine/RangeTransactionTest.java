@@ -139,8 +139,7 @@ final class RangeTransactionTest {
         assertThat(RangeTransactionEvaluator.read(state, RangeTransaction.of(readAll), read -> state))
                 .isInstanceOf(Branched.class);
 
-        assertThat(result(run(delete("", true)), 0))
-                .isEqualTo(new RangeResult(List.of(), KEYS_MAX, true, Bytes.utf8("many/9997")));
+        assertThat(result(run(delete("", true)), 0)).isEqualTo(new RangeResult(List.of(), KEYS_MAX, true));
         assertThat(result(run(delete("", true)), 0)).isEqualTo(new RangeResult(List.of(), 3, false));
         assertThat(contents()).isEmpty();
     }

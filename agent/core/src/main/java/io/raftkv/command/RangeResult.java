@@ -8,13 +8,8 @@ import java.util.List;
  * @param entries the keys that were read, or the previous values if they were requested
  * @param count the number of keys in the range that was read, or the number of overwritten or deleted keys
  * @param more whether a limit ended the operation early
- * @param nextKey the first key that a partial deletion left, or {@code null}
  */
-public record RangeResult(List<KeyEntry> entries, long count, boolean more, Bytes nextKey) {
-    public RangeResult(List<KeyEntry> entries, long count, boolean more) {
-        this(entries, count, more, null);
-    }
-
+public record RangeResult(List<KeyEntry> entries, long count, boolean more) {
     public long sizeBytes() {
         long bytes = 0;
         for (KeyEntry entry : entries) {

@@ -4,9 +4,7 @@ import com.google.protobuf.MessageLite;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandResult;
 import io.raftkv.command.KeyField;
-import io.raftkv.command.KeyRange;
 import io.raftkv.command.RangeOperation;
-import io.raftkv.command.RangeResult;
 import io.raftkv.http.Exchange;
 import io.raftkv.http.RpcRequest;
 import io.raftkv.http.codec.EtcdError;
@@ -50,13 +48,12 @@ record EtcdKvEndpoints(AuthorizingEtcdService keys, EtcdRequests requests, EtcdR
     void deleteRange(Exchange exchange) {
         Etcd.DeleteRequest request = GrpcFraming.decode(exchange.body(), Etcd.DeleteRequest.getDefaultInstance());
         if (exchange.tryMarkSubmitted()) {
-            deleteParts(exchange, EtcdRequests.delete(request, !request.getPrevKv()), 0);
+            deleteParts(exchange, Command.RangeTransaction.of(EtcdRequests.delete(request, !request.getPrevKv())), 0);
         }
     }
 
     /** A deletion above the limits of a transaction takes several log entries. */
-    private void deleteParts(Exchange exchange, RangeOperation.Delete rest, long deletedBefore) {
-        Command.RangeTransaction part = Command.RangeTransaction.of(rest);
+    private void deleteParts(Exchange exchange, Command.RangeTransaction part, long deletedBefore) {
         CompletableFuture<CommandResult.Branched> deletion = keys.write(exchange, part, StorageOperation.DELETE);
         if (deletedBefore > 0) {
             // The rest is not forwarded to a new leader, whose count would omit the earlier parts.
@@ -66,8 +63,7 @@ record EtcdKvEndpoints(AuthorizingEtcdService keys, EtcdRequests requests, EtcdR
         }
         exchange.respondWhen(deletion, outcome -> {
             long deleted = deletedBefore + outcome.deletes();
-            RangeResult result = outcome.results().orElseThrow().get(0);
-            if (!result.more()) {
+            if (!outcome.results().orElseThrow().get(0).more()) {
                 EtcdResponses.respondToWrite(
                         exchange,
                         outcome.revision(),
@@ -78,12 +74,7 @@ record EtcdKvEndpoints(AuthorizingEtcdService keys, EtcdRequests requests, EtcdR
                                 .setDeleted(deleted));
             } else if (!exchange.hasResponded()) {
                 exchange.markPartlyApplied();
-                // Starting over would have to skip the tombstones of all earlier parts.
-                deleteParts(
-                        exchange,
-                        new RangeOperation.Delete(
-                                new KeyRange(result.nextKey(), rest.range().end()), false, true),
-                        deleted);
+                deleteParts(exchange, part, deleted);
             }
         });
     }
