@@ -61,7 +61,8 @@ final class LabCommandsIT {
         assertThat(operator.succeed("audit", "list", "--local", "--since", "10m"))
                 .contains("node restart");
         assertThat(operator.succeed("audit", "list", "--cluster", "--since", "10m"))
-                .contains("/admin/drain");
+                .contains("/cluster/transfer")
+                .doesNotContain("/admin/drain");
         assertThat(operator.succeed("op", "list")).contains("done", "restart");
     }
 

@@ -166,7 +166,7 @@ public final class SimulatedCluster implements Cluster {
         return new Quorum(voters()).spare(votersUp());
     }
 
-    /** Records a violation if the node is stopped while it is needed for quorum, is the leader, or is not drained. */
+    /** Records a violation if the node is stopped while it is needed for quorum or is the leader. */
     void stopping(SimulatedNode node) {
         long others = members().stream()
                 .filter(each -> each != node && each.isVoter() && each.isUp() && each.callsBehind <= RACE_WINDOW_CALLS)
@@ -176,9 +176,6 @@ public final class SimulatedCluster implements Cluster {
         }
         if (!isCalm && leader.equals(node.id()) && voters() > 1 && callsSinceLeaderChange > RACE_WINDOW_CALLS) {
             violations.add(node.id() + " is stopped while it leads");
-        }
-        if (!isCalm && !node.draining) {
-            violations.add(node.id() + " is stopped, and was not drained");
         }
     }
 

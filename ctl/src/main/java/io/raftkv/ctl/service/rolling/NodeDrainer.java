@@ -60,11 +60,24 @@ public final class NodeDrainer {
     }
 
     /**
-     * Makes one attempt to transfer leadership away from the node. The agent tries again when it is drained or stopped.
+     * Transfers leadership without a drain. It gives up after the stop timeout, because a stopping agent tries again.
      *
-     * @return the new or intended leader, or empty if there is no candidate
+     * @param afterAttempt may wait, during which the node can be elected again
      */
-    Optional<String> transferLeadership(Consumer<String> listener) {
+    void moveLeadership(Consumer<String> listener, Runnable afterAttempt) {
+        Deadline deadline = Deadline.in(cluster.timeouts().stop());
+        while (true) {
+            Optional<String> successor = transferLeadership(listener);
+            afterAttempt.run();
+            if (successor.isEmpty() || !cluster.status().leader().equals(node) || deadline.isExpired()) {
+                return;
+            }
+            deadline.pause(cluster.timeouts().pollInterval());
+        }
+    }
+
+    /** @return the new or intended leader, or empty if there is no candidate */
+    private Optional<String> transferLeadership(Consumer<String> listener) {
         ClusterStatus status = cluster.status();
         if (!status.leader().equals(node)) {
             return Optional.of(status.leader());

@@ -114,8 +114,9 @@ record RollingUpdateStep(
         QuorumSafetyCheck.require(cluster, id(), outageAccepted, listener::note);
         if (isUp()) {
             new NodeDrainer(cluster, id(), edit.prefersUpdatedLeader() ? before : Set.of())
-                    .transferLeadership(listener::note);
-            QuorumSafetyCheck.require(cluster, id(), outageAccepted, listener::note);
+                    .moveLeadership(
+                            listener::note,
+                            () -> QuorumSafetyCheck.require(cluster, id(), outageAccepted, listener::note));
         }
         listener.note("its service is stopping");
         tracker.node().service().stop(cluster.timeouts().stop());

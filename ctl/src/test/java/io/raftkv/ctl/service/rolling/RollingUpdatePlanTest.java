@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Simulates rolling updates with random leader changes, while raftkvctl is repeatedly killed or loses power at any call
- * or journal write. An update must never stop the leader, an undrained node or a node that the quorum needs, and must
+ * or journal write. An update must never stop the leader or a node that the quorum needs, and must
  * never replace the binary of a running node. The simulated cluster records each such action as a violation.
  *
  * <p>Every node starts with the binary "1", and an upgrade installs "2". A plan has one step per node. Because node1 is
@@ -303,7 +303,7 @@ final class RollingUpdatePlanTest {
         assertThat(node.isUp()).isFalse();
     }
 
-    /** A hung process cannot be drained, but may still vote. */
+    /** A hung process does not respond, but may still vote. */
     @Test
     void shouldStopAHungProcessBeforeItStartsAnother() throws Exception {
         SimulatedCluster cluster = new SimulatedCluster(1, 3, 0);
