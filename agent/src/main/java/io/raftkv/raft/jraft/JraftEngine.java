@@ -195,9 +195,7 @@ public final class JraftEngine implements RaftEngine {
         String groupId = JraftOptionsFactory.groupId(options);
         PeerId self = PeerConverter.toEngine(options.self());
         NodeOptions nodeOptions = JraftOptionsFactory.nodeOptions(options, log, term, stateMachine, tls);
-        // A sole voter elects itself during the start, which throws if a timer has begun another election meanwhile.
-        int electionDelayMillis = nodeOptions.getRaftOptions().getMaxElectionDelayMs();
-        nodeOptions.getRaftOptions().setMaxElectionDelayMs(Integer.MAX_VALUE / 2);
+        // A sole voter elects itself during the start, which throws if a vote timeout has made it step down.
         nodeOptions.getRaftOptions().setStepDownWhenVoteTimedout(false);
         service = new RaftGroupService(groupId, self, nodeOptions, port);
         try {
@@ -206,12 +204,10 @@ public final class JraftEngine implements RaftEngine {
             throw new IOException("the Raft engine cannot load its files; see its log lines above for the reason", e);
         }
         node.getRaftOptions().setStepDownWhenVoteTimedout(true); // Later retries need a pre-vote.
-        node.getRaftOptions().setMaxElectionDelayMs(electionDelayMillis);
         lock = EngineInternals.field(node, "readLock", Lock.class);
         replicators = EngineInternals.field(node, "replicatorGroup", ReplicatorGroup.class);
         if (!node.getCurrentConf().isEmpty()) {
             ElectionTimer.start(node);
-            ElectionTimer.reset(node);
         }
         changes = new MembershipChanger(
                 node,
