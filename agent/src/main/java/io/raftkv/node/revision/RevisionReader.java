@@ -44,7 +44,7 @@ public final class RevisionReader implements KeySpaceReader {
     }
 
     /**
-     * Returns a reader that is valid as long as the view. Creating it scans all changes after the revision.
+     * Returns a reader that is valid as long as the view. Creating it scans the changes after the revision.
      *
      * @throws ApiException one of the {@link RevisionErrors}, or TOO_LARGE if too many of the range's keys have changed
      */
@@ -85,9 +85,14 @@ public final class RevisionReader implements KeySpaceReader {
                         earlier == null ? HEAP_BYTES_PER_KEY + change.key().length() : 0;
                 view.reserveMemory(addedBytes);
                 heapBytes[0] += addedBytes;
+                boolean existsNow =
+                        range.isSingleKey() ? view.get(KeyNamespace.DATA, change.key()) != null : !change.deleted();
                 keys.put(
                         change.key(),
-                        new ChangedKey(earlier == null ? change.previous() : earlier.revision(), !change.deleted()));
+                        new ChangedKey(earlier == null ? change.previous() : earlier.revision(), existsNow));
+                if (range.isSingleKey()) {
+                    return false; // Only the key's first later change matters.
+                }
             }
             return heapBytes[0] <= HEAP_BYTES_MAX;
         });
