@@ -16,6 +16,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -76,7 +77,8 @@ final class AsyncConnectRpcClientTest {
             return null;
         });
         sent.get(Await.DEADLINE.toMillis(), TimeUnit.MILLISECONDS);
-        assertThat(failure).as("the host is still being dialed").isNotDone();
+        // The library shares one attempt among its callers, with the timeout of the caller that arrived first.
+        Await.until("the first request is connecting", AsyncConnectRpcClientTest::isConnecting);
 
         Future<Boolean> other = engine.submit(() -> client.checkConnection(host, true));
         assertThat(other.get(Await.DEADLINE.toMillis(), TimeUnit.MILLISECONDS)).isFalse();
@@ -102,6 +104,12 @@ final class AsyncConnectRpcClientTest {
         assertThatThrownBy(() -> ping.get(Await.DEADLINE.toMillis(), TimeUnit.MILLISECONDS))
                 .isInstanceOf(ExecutionException.class)
                 .hasCauseInstanceOf(RemotingException.class);
+    }
+
+    private static boolean isConnecting() {
+        return Thread.getAllStackTraces().values().stream()
+                .flatMap(Arrays::stream)
+                .anyMatch(frame -> frame.getMethodName().equals("doCreateConnection"));
     }
 
     private static InvokeCallback reported(CompletableFuture<Throwable> failure) {
