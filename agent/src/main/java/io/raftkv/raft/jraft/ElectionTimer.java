@@ -17,7 +17,7 @@ final class ElectionTimer {
         of(node).start();
     }
 
-    /** Restarts the full timeout. */
+    /** Restarts the full timeout, if the timer is running. */
     static void reset(NodeImpl node) {
         of(node).reset();
     }

@@ -195,15 +195,18 @@ public final class JraftEngine implements RaftEngine {
         String groupId = JraftOptionsFactory.groupId(options);
         PeerId self = PeerConverter.toEngine(options.self());
         NodeOptions nodeOptions = JraftOptionsFactory.nodeOptions(options, log, term, stateMachine, tls);
-        // A sole voter elects itself during the start, which throws if a vote timeout has made it step down.
-        nodeOptions.getRaftOptions().setStepDownWhenVoteTimedout(false);
+        // A sole voter elects itself during the start, which throws if a timer has begun another election meanwhile.
+        // The random delay is part of both timeouts, for the election and for the vote.
+        int electionDelayMillis = nodeOptions.getRaftOptions().getMaxElectionDelayMs();
+        nodeOptions.getRaftOptions().setMaxElectionDelayMs(Integer.MAX_VALUE / 2);
         service = new RaftGroupService(groupId, self, nodeOptions, port);
         try {
             node = (NodeImpl) service.start(false);
         } catch (IllegalStateException e) {
             throw new IOException("the Raft engine cannot load its files; see its log lines above for the reason", e);
         }
-        node.getRaftOptions().setStepDownWhenVoteTimedout(true); // Later retries need a pre-vote.
+        node.getRaftOptions().setMaxElectionDelayMs(electionDelayMillis);
+        ElectionTimer.reset(node);
         lock = EngineInternals.field(node, "readLock", Lock.class);
         replicators = EngineInternals.field(node, "replicatorGroup", ReplicatorGroup.class);
         if (!node.getCurrentConf().isEmpty()) {

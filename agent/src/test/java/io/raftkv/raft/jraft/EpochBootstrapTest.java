@@ -15,7 +15,6 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -82,9 +81,11 @@ final class EpochBootstrapTest {
         }
     }
 
+    /** An election that a timer begins during the start races with the sole voter's own, and can fail the start. */
     @Test
-    void shouldStartASoleVoterWhoseFirstElectionTimesOut() throws Exception {
-        try (TestCluster cluster = TestCluster.of(1, directory, Duration.ofMillis(100))) {
+    void shouldElectASoleVoterOnceWhenItsStartOutlastsTheElectionTimeout() throws Exception {
+        Duration electionTimeout = Duration.ofMillis(100);
+        try (TestCluster cluster = TestCluster.of(1, directory, electionTimeout)) {
             TestMember member = cluster.awaitLeader();
             member.putAndWait("old", "value");
             Await.result(member.engine().snapshot());
@@ -92,35 +93,29 @@ final class EpochBootstrapTest {
             deleteLog(member.dataDirectory());
             // As after a restore, the log now begins directly after the snapshot.
             member.bootstrapNewEpoch(NEW_EPOCH);
-            cluster.awaitLeader();
-            // After the stall, the starting thread races with the timer, and only one order causes the failure.
-            for (int start = 0; start < 12; start++) {
-                member.stop();
-                AtomicBoolean stalled = new AtomicBoolean();
-                member.decorateState(real -> stallingUntilVoteTimeout(real, stalled));
+            long term = cluster.awaitLeader().leadingTerm();
+            member.stop();
+            AtomicBoolean stalled = new AtomicBoolean();
+            member.decorateState(real -> stallingOnce(real, electionTimeout.multipliedBy(5), stalled));
 
-                member.restart(NEW_EPOCH);
+            member.restart(NEW_EPOCH);
 
-                assertThat(stalled).isTrue();
-                assertThat(cluster.awaitLeader().read("old")).isEqualTo("value");
-            }
+            assertThat(stalled).isTrue();
+            assertThat(cluster.awaitLeader().read("old")).isEqualTo("value");
+            assertThat(member.leadingTerm()).isEqualTo(term + 1);
         }
     }
 
     /** Stalls the first call from the engine's log thread, for which an election waits. */
-    private static ReplicatedStateMachine stallingUntilVoteTimeout(ReplicatedStateMachine real, AtomicBoolean stalled) {
+    private static ReplicatedStateMachine stallingOnce(
+            ReplicatedStateMachine real, Duration stall, AtomicBoolean stalled) {
         return (ReplicatedStateMachine) Proxy.newProxyInstance(
                 real.getClass().getClassLoader(),
                 new Class<?>[] {ReplicatedStateMachine.class},
                 (proxy, method, arguments) -> {
                     if (Thread.currentThread().getName().contains("LogManager") && !stalled.getAndSet(true)) {
-                        Await.until(
-                                "the vote has timed out",
-                                () -> Thread.getAllStackTraces().values().stream()
-                                        .anyMatch(stack -> Arrays.stream(stack)
-                                                .map(StackTraceElement::getMethodName)
-                                                .toList()
-                                                .containsAll(List.of("handleVoteTimeout", "getLastLogId"))));
+                        long endNanos = System.nanoTime() + stall.toNanos();
+                        Await.until("the stall is over", () -> System.nanoTime() - endNanos >= 0);
                     }
                     try {
                         return method.invoke(real, arguments);
