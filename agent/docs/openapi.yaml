@@ -1279,7 +1279,7 @@ paths:
       tags: [maintenance]
       summary: Record a repository's position, from which the WAL is retained
       description: >-
-        A cluster stores up to 32 positions. api.md describes their fields.
+        A cluster stores up to 32 positions.
       security: [{bearer: [backup]}]
       parameters:
         - $ref: '#/components/parameters/Operation'
@@ -1571,8 +1571,7 @@ paths:
       description: >-
         `unprotected` lists the clients that would be rejected once TLS and authentication are required, most recent
         first. The node tracks them during an access migration, groups similar requests, and keeps the last 100 groups
-        in memory for 48 hours. Hellos, members' events and forwarded requests are not listed. api.md explains the
-        values in `lacks`.
+        in memory for 48 hours. Hellos, members' events and forwarded requests are not listed.
       security: [{bearer: [admin]}]
       parameters:
         - $ref: '#/components/parameters/RequestId'
@@ -3498,7 +3497,13 @@ components:
       required: [address, lacks, count, ago_ms]
       properties:
         address: {type: string}
-        lacks: {type: array, items: {type: string, enum: [tls, credentials, handshake]}}
+        lacks:
+          type: array
+          items: {type: string, enum: [tls, credentials, handshake]}
+          description: >-
+            `tls` means that the client used plaintext, and `credentials` that it called a protected route without valid
+            credentials. `handshake` means that the TLS handshake failed, usually because the client does not trust the
+            CA. Such an entry has no `route` or `program`.
         route: {type: string}
         program:
           type: string
@@ -3753,15 +3758,21 @@ components:
       type: object
       required: [repository, name, cluster_id, epoch, index, stamp_ms, keep_index, interval_ms]
       properties:
-        repository: {type: string}
-        name: {type: string}
+        repository: {type: string, description: The repository's ID.}
+        name: {type: string, description: The repository's display name.}
         cluster_id: {type: string}
-        epoch: {type: integer, format: int64}
-        index: {type: integer, format: int64}
-        stamp_ms: {type: integer, format: int64}
-        keep_index: {type: integer, format: int64}
-        interval_ms: {type: integer, format: int64}
-        last_error: {type: string}
+        epoch: {type: integer, format: int64, description: The epoch that the indexes refer to.}
+        index:
+          type: integer
+          format: int64
+          description: The last archived entry, or 0 before the first backup. All members retain the WAL after it.
+        stamp_ms: {type: integer, format: int64, description: That entry's timestamp.}
+        keep_index:
+          type: integer
+          format: int64
+          description: Another entry that a later backup continues from, such as the start of a merge.
+        interval_ms: {type: integer, format: int64, description: The interval of a continuous backup. Otherwise 0.}
+        last_error: {type: string, description: The cause of a failing upload.}
     BackupPositionStatus:
       type: object
       required: [position, lag_ms, retained, behind]

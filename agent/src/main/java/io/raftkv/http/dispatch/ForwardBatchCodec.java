@@ -12,8 +12,18 @@ import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpStatus;
 
 /**
- * Encodes the request and response bodies of {@code POST /cluster/forward}, as specified in
- * {@code agent/docs/internals/replication.md}. The decoders throw {@link IllegalArgumentException} for malformed input.
+ * Encodes the request and response bodies of {@code POST /cluster/forward}. Numbers are 32-bit big-endian integers.
+ * Every other field is a length followed by that many bytes, and text is UTF-8.
+ *
+ * <pre>
+ * request  = method target headers body
+ * response = remaining-length position status headers body
+ * headers  = count (name value)...
+ * </pre>
+ *
+ * <p>Responses arrive in the order of their completion, and the position counts the requests from 0. The format has no
+ * version number, so an incompatible change needs a new route. The decoders throw {@link IllegalArgumentException} for
+ * malformed input.
  */
 final class ForwardBatchCodec {
     static final int REQUESTS_MAX = 128;

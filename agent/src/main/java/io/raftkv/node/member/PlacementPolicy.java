@@ -30,7 +30,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Decides the leader's next step, without side effects ({@code docs/internals/replication.md}). In order, it finishes a
+ * Decides the leader's next step, without side effects. In order, it finishes a
  * swap, replaces a failed voter, restores the spread over zones, and moves the leader.
  */
 record PlacementPolicy(PlacementState state) {

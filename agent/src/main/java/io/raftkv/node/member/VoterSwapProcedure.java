@@ -23,6 +23,17 @@ import org.slf4j.LoggerFactory;
 /**
  * Executes the steps of a swap that {@link PlacementPolicy} chooses. Each step can be repeated, so any leader can finish a
  * swap.
+ *
+ * <ol>
+ *   <li>The leader writes the {@code swap} record.
+ *   <li>If the voter works, the leader promotes the spare, and transfers leadership if it is that voter. A failed voter
+ *       leaves first instead, because a fourth voter would raise the quorum while the failed one still counts.
+ *   <li>The leader takes the voter out of the Raft configuration, without a tombstone. Until this step, the swap is
+ *       canceled if the spare fails or a failed voter returns.
+ *   <li>The leader exchanges both members' intents and the {@code spare/} record in one write.
+ *   <li>{@link MembershipReconciler} promotes the spare if necessary, and adds the former voter as a nonvoter.
+ *   <li>The leader marks the record as finished.
+ * </ol>
  */
 record VoterSwapProcedure(
         PlacementStore store,

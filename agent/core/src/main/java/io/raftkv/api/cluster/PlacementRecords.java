@@ -13,7 +13,7 @@ public final class PlacementRecords {
     public static final String PREFIX = "placement/";
     /** Followed by a node ID. The value is a {@link Zone}. */
     public static final String ZONE = PREFIX + "zone/";
-    /** Followed by a node ID. The value is empty. */
+    /** Followed by a node ID. The value is empty. It applies to a nonvoter, and makes an automatic join add one. */
     public static final String SPARE = PREFIX + "spare/";
     /** The value is a {@link SwapAfter}. */
     public static final String SWAP_AFTER = PREFIX + "swap-after";
