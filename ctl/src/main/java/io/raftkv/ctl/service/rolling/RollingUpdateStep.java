@@ -216,8 +216,6 @@ record RollingUpdateStep(
         }
         if (!tracker.isOriginalProcess()) {
             tracker.startAndAwaitReady(listener::note);
-        } else if (isUp()) {
-            tracker.node().undrain();
         }
     }
 
