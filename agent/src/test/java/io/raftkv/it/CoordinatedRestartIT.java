@@ -98,6 +98,9 @@ final class CoordinatedRestartIT {
             assertThat(waiting).as("while %s is away", next.node().id()).noneMatch(PendingRestart::hasItsTurn);
             Files.delete(next.request());
             assertThat(next.process().waitFor()).as(next.output()).isZero();
+            assertThat(next.node().get("/ready").status())
+                    .as("the turn ends only once the node serves")
+                    .isEqualTo(200);
         }
     }
 

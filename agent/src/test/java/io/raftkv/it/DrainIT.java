@@ -41,9 +41,11 @@ class DrainIT {
             assertThat(drained.json("/admin/drain").path("status").asText()).isEqualTo("drained");
             writer.awaitMore(50);
 
-            // A drained node gives up leadership again immediately, so the test may never
-            // observe it as the leader.
+            // A drained node gives up leadership again immediately, so only its log shows that it was elected.
+            int elections = electionsWon(drained);
             drained.post("/cluster/transfer", "{\"node_id\":\"" + drained.id() + "\"}");
+            Await.that(
+                    "the drained node is elected", TestCluster.LEADER_WITHIN, () -> electionsWon(drained) > elections);
             Await.that(
                     "leadership leaves a drained node again",
                     TestCluster.LEADER_WITHIN,
@@ -55,6 +57,13 @@ class DrainIT {
             writer.close();
             writer.verify(drained);
         }
+    }
+
+    private static int electionsWon(TestNode node) {
+        return (int) node.logText()
+                .lines()
+                .filter(line -> line.contains("leader elected"))
+                .count();
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,15 +52,19 @@ final class CtlProcessIT {
     @Test
     void shouldLeaveNoPartialFileWhenExportIsInterrupted() throws Exception {
         putKeys(20_000);
-        Process process = start(LAUNCHER + " kv export out.ndjson --prefix k");
-        awaitRequests(3);
+        cluster.node(1).stallAt("cursor=");
+        Process process = start(LAUNCHER + " kv export out.ndjson --prefix k --timeout 10m");
+        Await.closely(
+                () -> "the first page to be written: " + cluster.node(1).requests() + text(home.resolve("err")),
+                TIMEOUT,
+                () -> Stream.of(home.toFile().listFiles())
+                        .anyMatch(file -> file.getName().endsWith(".new") && file.length() > 0));
 
         kill("INT", process);
 
-        int code = process.waitFor();
-        assertThat(home.toFile().list()).noneMatch(name -> name.endsWith(".new"));
-        assertThat(code).isIn(0, 130);
-        assertThat(Files.exists(home.resolve("out.ndjson"))).isEqualTo(code == 0);
+        assertThat(process.waitFor()).isEqualTo(130);
+        assertThat(text(home.resolve("err"))).contains("out.ndjson was not written");
+        assertThat(home.toFile().list()).noneMatch(name -> name.endsWith(".new") || name.equals("out.ndjson"));
     }
 
     @Test

@@ -62,6 +62,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** One agent of a {@link FakeCluster}. */
@@ -87,6 +88,7 @@ public final class FakeAgent {
     private volatile String otherClusterId;
     private volatile String suffrage = "Voter";
     private volatile boolean dropsConnections;
+    private volatile Predicate<String> stalls = request -> false;
     private volatile long diskFreeBytes = 59_000_000_000L;
     private volatile long diskReserveBytes = 536_870_912L;
     private volatile boolean draining;
@@ -261,6 +263,11 @@ public final class FakeAgent {
         backups.of(data, latestSnapshot, keys);
     }
 
+    /** Never responds to requests whose path and query contain the text. */
+    public void stallAt(String text) {
+        stalls = request -> request.contains(text);
+    }
+
     public String lastAuthorization() {
         return lastAuthorization;
     }
@@ -270,6 +277,9 @@ public final class FakeAgent {
         requests.add(exchange.getRequestMethod() + " " + exchange.getRequestURI());
         lastAuthorization = exchange.getRequestHeaders().getFirst("Authorization");
         byte[] body = exchange.getRequestBody().readAllBytes();
+        if (stalls.test(exchange.getRequestURI().toString())) {
+            return;
+        }
         if (dropsConnections) {
             exchange.close();
             return;

@@ -59,8 +59,16 @@ final class SplicedChainIT {
 
     @Test
     @Tag("weekly-processes")
-    void shouldDetectTheSpliceWhenVerifyingOneBackupsChain() {
-        assertThat(run(withAgent(), "backup verify --read-data --chain").code()).isEqualTo(ExitCode.DAMAGED);
+    void shouldDetectTheSpliceWhenVerifyingOneBackupsChain() throws IOException {
+        Repository repository = Repository.open(DirectoryStorage.of(home.resolve("repo")));
+        List<String> ids =
+                repository.catalog().entries().stream().map(CatalogEntry::id).toList();
+
+        CtlRun verify = run(withAgent(), "backup verify --read-data --chain");
+
+        assertThat(verify.code()).as(verify.err()).isEqualTo(ExitCode.DAMAGED);
+        assertThat(verify.err()).contains("another history than its parent " + ids.get(1));
+        assertThat(repository.problems()).containsOnlyKeys(ids.get(2), ids.get(3));
     }
 
     @Test

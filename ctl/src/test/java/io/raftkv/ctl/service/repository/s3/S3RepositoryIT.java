@@ -12,9 +12,12 @@ import io.raftkv.ctl.testing.FakeCluster;
 import io.raftkv.ctl.testing.KillableCtl;
 import io.raftkv.ctl.testing.S3Server;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
@@ -30,6 +33,14 @@ final class S3RepositoryIT {
     private static final int TORTURE_KILLS = 100;
     /** The approximate time from the creation of a backup's in-progress marker to the backup's end. */
     private static final int KILL_DELAY_MILLIS_MAX = 600;
+
+    private enum Victim {
+        CLIENT,
+        SERVER
+    }
+
+    /** The kills that have hit a backup before it was published. */
+    private final Set<Victim> interruptedBy = EnumSet.noneOf(Victim.class);
 
     @TempDir
     private Path home;
@@ -98,7 +109,10 @@ final class S3RepositoryIT {
     void shouldSucceedWhenRerunAfterKill() throws Exception {
         backUp(repo);
 
-        Campaign.of("backups on S3 killed", KILLS, TORTURE_KILLS).forEachSeed(this::killOnce);
+        Campaign.of("backups on S3 killed", KILLS, TORTURE_KILLS)
+                .forEachSeed(() -> interruptedBy.size() == Victim.values().length, this::killOnce);
+
+        assertThat(interruptedBy).containsExactlyInAnyOrder(Victim.values());
     }
 
     private void killOnce(long seed) throws Exception {
@@ -110,12 +124,18 @@ final class S3RepositoryIT {
         Await.closely(
                 () -> "a backup begins; " + raftkvctl.output(),
                 KillableCtl.STEP_MAX,
-                () -> !process.isAlive() || Files.exists(incoming) && hasInProgressMarker(incoming));
+                () -> !process.isAlive() || hasInProgressMarker(incoming));
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(KILL_DELAY_MILLIS_MAX)));
-        if (random.nextBoolean()) {
+        Victim victim = seed % 2 == 0 ? Victim.CLIENT : Victim.SERVER;
+        if (victim == Victim.CLIENT) {
             process.destroyForcibly().waitFor();
         } else {
             server.kill();
+        }
+        if (hasInProgressMarker(incoming) && catalogSize(incoming.resolveSibling("catalogue")) == before.size()) {
+            interruptedBy.add(victim);
+        }
+        if (victim == Victim.SERVER) {
             server.startAgain();
             assertThat(process.waitFor(KillableCtl.STEP_MAX.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
@@ -132,6 +152,14 @@ final class S3RepositoryIT {
     private static boolean hasInProgressMarker(Path incoming) throws Exception {
         try (var files = Files.list(incoming)) {
             return files.anyMatch(file -> file.getFileName().toString().startsWith("b-"));
+        } catch (NoSuchFileException empty) {
+            return false; // The server deletes an empty directory.
+        }
+    }
+
+    private static long catalogSize(Path catalog) throws Exception {
+        try (var files = Files.list(catalog)) {
+            return files.filter(file -> file.toString().endsWith(".json")).count();
         }
     }
 
