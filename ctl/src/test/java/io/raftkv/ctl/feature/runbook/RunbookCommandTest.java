@@ -27,12 +27,13 @@ final class RunbookCommandTest {
     void shouldAlignANarrowTableAndLeaveAWideTableAsMarkdown() {
         assertThat(show("damaged-disk"))
                 .contains("\nExit code  Meaning\n0          All data is intact.\n10         Some");
-        assertThat(show("support")).contains("\n| File | Contents | Available if the node is down |\n");
+        assertThat(show("recovery")).contains("\n| What happened | `raftkvctl` command | What is lost | Page |\n");
     }
 
     @Test
     void shouldStripEmphasisAsterisksOutsideCode() {
-        assertThat(show("tuning")).contains("\nConcurrent puts are grouped into batches (`wal.batch_*`).");
+        assertThat(show("incident")).contains("\nDo not delete anything, restore a backup");
+        assertThat(show("tuning")).contains("\nThe `wal.batch_*` settings");
     }
 
     @Test
