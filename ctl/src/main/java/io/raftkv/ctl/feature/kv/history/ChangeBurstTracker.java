@@ -45,6 +45,13 @@ final class ChangeBurstTracker {
         changes.endRun();
         deletions.endRun();
         Map<ChangeBurst, String> bursts = new LinkedHashMap<>();
+        // If a burst is mostly one mass deletion, the rest is probably other clients' writes, which the first hint must
+        // keep.
+        long largest = changes.largest().map(ChangeBurst::changes).orElse(0L);
+        deletions
+                .largest()
+                .filter(burst -> burst.changes() < largest && 2 * burst.changes() > largest)
+                .ifPresent(burst -> bursts.put(burst, "the largest burst of deletions"));
         changes.largest().ifPresent(burst -> bursts.put(burst, "the largest burst"));
         deletions.largest().ifPresent(burst -> bursts.putIfAbsent(burst, "the largest burst of deletions"));
         deletions.lastOfSeveralKeys().ifPresent(burst -> bursts.putIfAbsent(burst, "the last burst of deletions"));

@@ -68,6 +68,16 @@ final class UndoHintsTest {
     }
 
     @Test
+    void shouldFirstSuggestAnUndoThatKeepsTheNewKeysAroundAMassDeletion() {
+        for (int second = 60; second < 80; second++) {
+            changes(second, "created", "app/new" + second, 2);
+            changes(second, "deleted", "app/old", second == 70 ? 900 : 0);
+        }
+
+        assertThat(hints().get(0)).contains("(900 deletions ").endsWith("--since-index 23 --until-index 922");
+    }
+
+    @Test
     void shouldUndoOverwritesOfAllKeysAndWarnIfTheyMayPrecedeTheHistory() {
         change(1, "put", "-a");
         change(5, "put", "b");
