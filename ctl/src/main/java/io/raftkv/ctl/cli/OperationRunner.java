@@ -343,7 +343,8 @@ public final class OperationRunner {
             String id = operation.id();
             String state = aborting
                     ? " is not rolled back; try again: "
-                    : " is not finished; resume: " + command("raftkvctl op resume %s", id) + "   roll back: ";
+                    : " is not finished; after you fix the cause, resume: " + command("raftkvctl op resume %s", id)
+                            + "   roll back: ";
             output.info("operation " + id + state + command("raftkvctl op abort %s", id));
         }
     }

@@ -61,7 +61,7 @@ public record SystemdService(Host host, String unit) implements HostService {
                         + outcome.errors().lines().findFirst().orElse("no error message") + journalTail(),
                 outcome.errors().contains(" is masked")
                         ? command("the service is masked; on its host: systemctl unmask %s", unit)
-                        : command("raftkvctl node logs %s", host.node()));
+                        : command("raftkvctl doctor; for the whole log: raftkvctl node logs %s", host.node()));
     }
 
     private HostException unknownUnit() {

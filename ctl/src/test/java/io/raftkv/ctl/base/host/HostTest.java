@@ -44,6 +44,16 @@ final class HostTest {
     }
 
     @Test
+    void shouldAdviseDoctorFirstIfTheAgentFailsToStart() {
+        runner.returns(1, "", "Job for raftkv.service failed because the control process exited with error code.");
+
+        assertThatThrownBy(() -> service.start(HostCommand.NO_LIMIT))
+                .isInstanceOfSatisfying(
+                        HostException.class,
+                        failure -> assertThat(failure.remedy().orElseThrow()).startsWith("raftkvctl doctor"));
+    }
+
+    @Test
     void shouldReturnNonzeroExitStatusWithoutThrowing() {
         runner.returns(3, "out\n", "sudo: a word in an ordinary message");
 

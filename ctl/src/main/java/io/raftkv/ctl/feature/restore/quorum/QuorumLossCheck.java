@@ -119,8 +119,7 @@ record QuorumLossCheck(List<Survivor> survivors, Set<String> down, List<KnownMem
                         + (remaining.size() == 1 ? " has its" : " have their") + " data, and " + quorum.majority()
                         + " of " + voters.size() + (voters.size() == 1 ? " voter is" : " voters are") + " enough",
                 toStart.isEmpty()
-                        ? "the nodes are running and will elect a leader once they can reach each other:"
-                                + " raftkvctl wait --for=leader"
+                        ? "find out why they have no leader: raftkvctl doctor"
                         : "start the stopped nodes to regain quorum without data loss: "
                                 + toStart.stream()
                                         .map(node -> command("raftkvctl node start %s", node))

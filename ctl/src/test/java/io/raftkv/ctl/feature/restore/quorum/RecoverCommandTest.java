@@ -401,7 +401,8 @@ final class RecoverCommandTest {
         CtlRun run = run("recover", "quorum", "--dry-run", "--timeout", "1s");
 
         assertThat(run.code()).isEqualTo(ExitCode.REFUSED);
-        assertThat(run.err()).contains("quorum is not permanently lost: node1, node2 have their data");
+        assertThat(run.err())
+                .contains("quorum is not permanently lost: node1, node2 have their data", "raftkvctl doctor");
     }
 
     @Test
