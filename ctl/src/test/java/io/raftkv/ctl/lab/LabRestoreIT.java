@@ -105,6 +105,26 @@ final class LabRestoreIT {
     }
 
     @Test
+    void shouldServeTheOldDataWhileARollbackWaitsForAHost() throws Exception {
+        operator.killAfterOutput("node2: set its data aside", restore());
+        String id = operator.unfinished();
+        lab.require("crash", "node2");
+        try {
+            operator.expect(ExitCode.UNREACHABLE, "op", "abort", id, "--yes");
+
+            assertThat(operator.keys()).containsExactly("kept", "later");
+            operator.succeed("kv", "put", "since", "3");
+        } finally {
+            lab.require("boot", "node2");
+        }
+
+        operator.succeed("op", "abort", id, "--yes");
+
+        operator.awaitHealthy();
+        assertThat(operator.keys()).containsExactly("kept", "later", "since");
+    }
+
+    @Test
     void shouldRefuseToRestoreOneMemberOfRunningCluster() throws Exception {
         assertThat(operator.expect(ExitCode.REFUSED, restore("--node", "node1")))
                 .contains("there will be two clusters", "raftkvctl replace node1");

@@ -63,4 +63,9 @@ public record SetAsideStep(
         }
         return NodeSteps.undone(kept);
     }
+
+    @Override
+    public Optional<String> soleNode() {
+        return Optional.of(node.id());
+    }
 }

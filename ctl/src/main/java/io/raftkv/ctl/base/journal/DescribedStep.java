@@ -1,6 +1,8 @@
 package io.raftkv.ctl.base.journal;
 
 import java.io.IOException;
+import java.util.Optional;
+import java.util.Set;
 
 /** Replaces a step's description, and keeps its journal name and behavior. */
 record DescribedStep(Step step, String description) implements Step {
@@ -32,5 +34,15 @@ record DescribedStep(Step step, String description) implements Step {
     @Override
     public UndoResult undo(ProgressListener listener) throws IOException {
         return step.undo(listener);
+    }
+
+    @Override
+    public Optional<String> soleNode() {
+        return step.soleNode();
+    }
+
+    @Override
+    public boolean undoWithout(Set<String> unreachable) {
+        return step.undoWithout(unreachable);
     }
 }

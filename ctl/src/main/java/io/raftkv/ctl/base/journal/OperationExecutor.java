@@ -7,9 +7,12 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.time.Clock;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -178,22 +181,39 @@ public final class OperationExecutor {
     /**
      * Rolls back every step that may have taken effect, in reverse order.
      *
-     * @throws IOException or {@link CtlException} from the failed undo; earlier steps are untouched, and the abort can
-     *     be retried
+     * @throws IOException or {@link CtlException} from the failed undo; earlier steps are untouched unless it has a
+     *     {@link Step#soleNode}, and the abort can be retried
      */
     public ExecutionOutcome rollBack(OperatorIdentity operator) throws IOException {
         journal.operation().requireOpen();
         if (!journal.operation().aborting()) {
             journal.append(new JournalRecord.AbortBegun(operator, clock.millis()));
         }
+        Map<String, CtlException> unreachable = new LinkedHashMap<>();
         for (int number = procedure.steps().size(); number >= 1; number--) {
-            if (!needsUndo(number)) {
+            Step step = procedure.steps().get(number - 1);
+            Optional<String> node = step.soleNode();
+            if (!needsUndo(number) || node.filter(unreachable::containsKey).isPresent()) {
                 continue;
             }
             if (stopRequested.getAsBoolean()) {
                 return ExecutionOutcome.STOPPED;
             }
-            rollBack(number, procedure.steps().get(number - 1));
+            if (node.isEmpty() && !unreachable.isEmpty()) {
+                rollBackWithout(number, step, unreachable.keySet());
+                break;
+            }
+            try {
+                rollBack(number, step);
+            } catch (CtlException e) {
+                if (node.isEmpty() || e.exitCode() != ExitCode.UNREACHABLE) {
+                    throw e;
+                }
+                unreachable.put(node.get(), e);
+            }
+        }
+        if (!unreachable.isEmpty()) {
+            throw unreachable.values().iterator().next();
         }
         journal.append(new JournalRecord.Ended(OperationOutcome.ABORTED, null, clock.millis()));
         return ExecutionOutcome.ENDED;
@@ -219,6 +239,14 @@ public final class OperationExecutor {
         Optional<String> remark = result.remark();
         journal.append(new JournalRecord.Undone(number, result.undone(), remark.orElse(null), clock.millis()));
         listener.undone(number, step.description(), result);
+    }
+
+    /** Journals nothing, because the step must still be undone. */
+    private void rollBackWithout(int number, Step step, Set<String> unreachable) throws IOException {
+        permit.require(number, step);
+        if (step.undoWithout(unreachable)) {
+            listener.done(number, "roll back, except on " + String.join(", ", unreachable) + ": " + step.description());
+        }
     }
 
     private void recordFailure(int number, Exception e) throws JournalWriteException {

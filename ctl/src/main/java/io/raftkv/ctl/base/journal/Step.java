@@ -1,6 +1,8 @@
 package io.raftkv.ctl.base.journal;
 
 import java.io.IOException;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * One step of a procedure. A step may be executed more than once, by different processes, with arbitrary changes in
@@ -59,7 +61,25 @@ public interface Step {
      *
      * @return the undo's result
      * @throws IOException or {@link io.raftkv.ctl.base.output.CtlException} if this attempt fails; earlier steps are
-     *     then left untouched
+     *     then left untouched, except as {@link #soleNode} describes
      */
     UndoResult undo(ProgressListener listener) throws IOException;
+
+    /**
+     * Returns the node if this step changes only that node, and leaves it unable to serve. A rollback then continues
+     * with the other nodes while that node's host is unreachable.
+     */
+    default Optional<String> soleNode() {
+        return Optional.empty();
+    }
+
+    /**
+     * Returns the other nodes to service when a rollback has to stop at this step. It must not touch the unreachable
+     * nodes, whose later steps are not undone. {@link #undo} follows once their hosts are back.
+     *
+     * @return whether the step has such a partial undo
+     */
+    default boolean undoWithout(Set<String> unreachable) {
+        return false;
+    }
 }

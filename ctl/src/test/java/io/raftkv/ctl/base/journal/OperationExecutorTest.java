@@ -11,8 +11,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
@@ -105,6 +107,55 @@ final class OperationExecutorTest {
         rollBack(open);
 
         assertThat(undone).containsExactly("a");
+    }
+
+    @Test
+    void shouldRollBackTheOtherNodesWhileAHostIsUnreachableAndFinishOnceItIsBack() throws IOException {
+        Set<String> down = new HashSet<>(Set.of("node1"));
+        List<String> undone = new ArrayList<>();
+        LockedOperation open = begin(
+                nodeStep("stop", null, down, undone),
+                nodeStep("configure", "node1", Set.of(), undone),
+                nodeStep("move 2", "node2", down, undone),
+                nodeStep("move 1", "node1", down, undone),
+                target.step("last", List.of("last")));
+        execute(open, () -> target.actions().size() == 4);
+
+        assertThatThrownBy(() -> rollBack(open)).hasMessage("node1 is down");
+
+        assertThat(undone).containsExactly("move 2", "stop without [node1]");
+        assertThat(open.operation().ended()).isEmpty();
+
+        down.clear();
+        undone.clear();
+        rollBack(open);
+
+        assertThat(undone).containsExactly("move 1", "configure", "stop");
+        assertThat(open.operation().ended().orElseThrow().as()).isEqualTo(OperationOutcome.ABORTED);
+    }
+
+    /** @param node null for a step that concerns all nodes */
+    private Step nodeStep(String name, String node, Set<String> down, List<String> undone) {
+        return new OverridableStep(name) {
+            @Override
+            public Optional<String> soleNode() {
+                return Optional.ofNullable(node);
+            }
+
+            @Override
+            public UndoResult undo(ProgressListener listener) {
+                if (soleNode().filter(down::contains).isPresent()) {
+                    throw new CtlException(ExitCode.UNREACHABLE, node + " is down");
+                }
+                undone.add(name);
+                return UndoResult.UNDONE;
+            }
+
+            @Override
+            public boolean undoWithout(Set<String> unreachable) {
+                return undone.add(name + " without " + unreachable);
+            }
+        }.describedAs(name);
     }
 
     @Test

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Stops all nodes, so that two epochs never run at the same time.
@@ -80,6 +81,16 @@ public record StopAllNodesStep(
                 ? UndoResult.UNDONE
                 : UndoResult.undone(
                         "without data, " + String.join(", ", guarded) + " cannot start until a restore or join");
+    }
+
+    @Override
+    public boolean undoWithout(Set<String> unreachable) {
+        Parallel.map(
+                nodes.all().stream()
+                        .filter(node -> !unreachable.contains(node.id()))
+                        .toList(),
+                this::restart);
+        return true;
     }
 
     /** Returns the node's ID if its start guard remains. */

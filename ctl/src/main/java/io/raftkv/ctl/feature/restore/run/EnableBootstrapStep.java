@@ -6,6 +6,7 @@ import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.UndoResult;
 import io.raftkv.ctl.service.config.ConfigEdit;
 import java.util.List;
+import java.util.Optional;
 
 /** Makes a node the bootstrap node, for a restore after the original bootstrap node was lost or replaced. */
 record EnableBootstrapStep(RemoteFile config) implements Step {
@@ -32,6 +33,11 @@ record EnableBootstrapStep(RemoteFile config) implements Step {
             set(false);
         }
         return UndoResult.UNDONE;
+    }
+
+    @Override
+    public Optional<String> soleNode() {
+        return Optional.of(config.host().node());
     }
 
     private void set(boolean enabled) {

@@ -288,6 +288,11 @@ public record RestoreSteps(
             }
             return NodeSteps.undone(kept);
         }
+
+        @Override
+        public Optional<String> soleNode() {
+            return epoch.map(starter -> starter.nodes().bootstrapNode().id());
+        }
     }
 
     /**
