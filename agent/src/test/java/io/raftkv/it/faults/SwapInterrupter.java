@@ -89,8 +89,11 @@ record SwapInterrupter(TestCluster cluster, NodeNetwork network, Random random) 
                 network.apply();
             });
             assertThat(members(leader, "Nonvoter")).containsExactly(silent);
-            TestNode successor =
-                    cluster.node(leader.json("/cluster/leader").path("leader").asText());
+            // A restarted node can list the members before it has heard from the new leader.
+            TestNode successor = Await.until(
+                    leader.id() + " knows its successor",
+                    TestCluster.LEADER_WITHIN,
+                    () -> cluster.node(leader.json("/cluster/leader").path("leader").asText()));
             interrupt(successor, STEPS_OF_RETURN.get(step), silent, "Voter", network::heal);
             new Operator(cluster, random).awaitServing(cluster.nodes(), Operator.STARTED_AND_ANSWERS_WITHIN);
             awaitSettledPlacement();
