@@ -93,7 +93,8 @@ record SwapInterrupter(TestCluster cluster, NodeNetwork network, Random random) 
             TestNode successor = Await.until(
                     leader.id() + " knows its successor",
                     TestCluster.LEADER_WITHIN,
-                    () -> cluster.node(leader.json("/cluster/leader").path("leader").asText()));
+                    () -> cluster.node(
+                            leader.json("/cluster/leader").path("leader").asText()));
             interrupt(successor, STEPS_OF_RETURN.get(step), silent, "Voter", network::heal);
             new Operator(cluster, random).awaitServing(cluster.nodes(), Operator.STARTED_AND_ANSWERS_WITHIN);
             awaitSettledPlacement();
