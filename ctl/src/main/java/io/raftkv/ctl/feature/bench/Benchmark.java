@@ -125,10 +125,7 @@ final class Benchmark {
         }
         Histogram latencies = loadResult.latencies();
         if (latencies.getTotalCount() == 0) {
-            throw loadResult.failure() != null
-                    ? loadResult.failure()
-                    : new CtlException(
-                            ExitCode.TIMEOUT, "no " + operation + " request completed during the measurement", null);
+            throw loadResult.failure();
         }
         if (loadResult.failure() != null) {
             output.warn(label + ": " + loadResult.failed() + " failed; first error: "

@@ -75,10 +75,11 @@ final class LoadGenerator {
             this.failure = failure;
         }
 
+        /** Always measures at least one request, even if this thread first runs after the end. */
         @Override
         public void run() {
             long now = System.nanoTime();
-            while (now - end < 0 && !stopped.getAsBoolean()) {
+            do {
                 long sent = now;
                 boolean succeeded = attempt();
                 now = System.nanoTime();
@@ -89,7 +90,7 @@ final class LoadGenerator {
                         failed++;
                     }
                 }
-            }
+            } while (now - end < 0 && !stopped.getAsBoolean());
         }
 
         private boolean attempt() {
