@@ -36,10 +36,20 @@ final class SimulationTest {
 
     @Test
     void shouldPreserveInvariantsUnderRandomFaults() {
+        simulate(300);
+    }
+
+    @Test
+    @Tag("release-processes")
+    void shouldPreserveInvariantsUnderRareSequencesOfFaults() {
+        simulate(Campaign.scaled(2_000, 200_000));
+    }
+
+    private static void simulate(int runs) {
         AtomicLong acknowledged = new AtomicLong();
         AtomicLong events = new AtomicLong();
         AtomicLong staleCopiesRefused = new AtomicLong();
-        Campaign.of("simulation", 2_000, 200_000).forEachSeed(seed -> {
+        Campaign.of("simulation", runs, runs).forEachSeed(seed -> {
             Simulation simulation = new Simulation(seed);
             simulation.run();
             acknowledged.addAndGet(simulation.acknowledged());

@@ -5,7 +5,6 @@ import io.raftkv.it.clients.VerifiedClients;
 import io.raftkv.it.cluster.TestCluster;
 import java.net.URI;
 import java.util.Random;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -39,29 +38,15 @@ class LinearizabilityIT {
                         () -> VerifiedClients.startOnAllApis(cluster.nodes(), ETCD_PORT, seed)));
     }
 
-    /**
-     * A swap exchanges the roles of a voter and a spare nonvoter. The leader is killed once while there are two voters,
-     * and once while there are four.
-     */
-    @Test
-    void shouldStayLinearizableThroughASwapInEachDirection() {
-        runSwaps("a swap in each direction", 2);
-    }
-
+    /** A swap exchanges the roles of a voter and a spare nonvoter. */
     @Test
     @Tag("release-processes")
     void shouldStayLinearizableIfTheLeaderIsKilledAtEachStepOfASwap() {
-        runSwaps(
-                "swaps with a spare",
-                IntStream.range(0, SwapInterrupter.STEP_COUNT).toArray());
-    }
-
-    private void runSwaps(String campaign, int... steps) {
-        Campaign.of(campaign, 1, 10)
+        Campaign.of("swaps with a spare", 1, 10)
                 .forEachSeed(seed -> VerifiedClusterRun.run(cluster, 4, seed, 1_000, network -> {
                     SwapInterrupter swaps = new SwapInterrupter(cluster, network, new Random(seed));
                     swaps.addSpare();
-                    return swaps.run(steps);
+                    return swaps.run();
                 }));
     }
 }

@@ -37,8 +37,6 @@ record SwapInterrupter(TestCluster cluster, NodeNetwork network, Random random) 
             "voter swap has exchanged the roles",
             "member added from its record");
 
-    static final int STEP_COUNT = STEPS.size();
-
     /** Replaces the fourth voter with a spare. */
     void addSpare() throws IOException {
         TestNode spare = cluster.node(SPARE);
@@ -68,9 +66,9 @@ record SwapInterrupter(TestCluster cluster, NodeNetwork network, Random random) 
                         < 300);
     }
 
-    /** Interrupts one swap in each direction at each of the given steps. */
-    String run(int... steps) throws IOException {
-        for (int step : steps) {
+    /** Interrupts one swap in each direction at each step. */
+    String run() throws IOException {
+        for (int step = 0; step < STEPS.size(); step++) {
             TestNode leader = cluster.awaitLeader();
             List<String> others = new ArrayList<>(members(leader, "Voter"));
             others.remove(leader.id());
@@ -99,7 +97,7 @@ record SwapInterrupter(TestCluster cluster, NodeNetwork network, Random random) 
             new Operator(cluster, random).awaitServing(cluster.nodes(), Operator.STARTED_AND_ANSWERS_WITHIN);
             awaitSettledPlacement();
         }
-        return 2 * steps.length + " interrupted swaps";
+        return 2 * STEPS.size() + " interrupted swaps";
     }
 
     /**

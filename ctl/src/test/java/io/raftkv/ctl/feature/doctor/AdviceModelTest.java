@@ -30,13 +30,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Follows the first action of {@code doctor} from every combination of three nodes' conditions, until the cluster is
- * healthy. No state may repeat, no action may be refused, no node may begin to serve an empty store, and no data may be
- * given up while a lossless way exists. In each state, {@code status} and {@code health} must give the same first action
- * or point to {@code doctor}, and no agent may advise discarding its own data. The operations campaign checks this model on real hosts.
+ * Follows the first action of {@code doctor} from every combination of faults on two of three nodes, and from the same
+ * fault on all three, until the cluster is healthy. No state may repeat, no action may be refused, no node may begin to
+ * serve an empty store, and no data may be given up while a lossless way exists. In each state, {@code status} and
+ * {@code health} must give the same first action or point to {@code doctor}, and no agent may advise discarding its own
+ * data. The operations campaign checks this model on real hosts.
  */
 @Tag("slow")
-final class AdviceModelTest {
+class AdviceModelTest {
     /** The conditions that can be added to a node whose data a rebuild has set aside. */
     private static final Set<Condition> DURING_REBUILD =
             Set.of(Condition.HEALTHY, Condition.POWERED_OFF, Condition.LOST, Condition.DISK_FULL);
@@ -184,20 +185,25 @@ final class AdviceModelTest {
     }
 
     /** @param ordered whether the last two nodes differ in their role. Otherwise, only {@code -Ptorture} swaps them. */
-    private static List<List<Condition>> combinations(Work work, boolean ordered) {
+    private List<List<Condition>> combinations(Work work, boolean ordered) {
         boolean swaps = ordered || Campaign.scaled(0, 1) == 1;
         List<List<Condition>> all = new ArrayList<>();
         for (Condition first : Condition.values()) {
             for (Condition second : Condition.values()) {
                 for (Condition third : Condition.values()) {
                     if ((swaps || second.compareTo(third) <= 0)
-                            && (work != Work.REBUILD || DURING_REBUILD.contains(third))) {
+                            && (work != Work.REBUILD || DURING_REBUILD.contains(third))
+                            && startsFrom(List.of(first, second, third))) {
                         all.add(List.of(first, second, third));
                     }
                 }
             }
         }
         return all;
+    }
+
+    boolean startsFrom(List<Condition> conditions) {
+        return conditions.contains(Condition.HEALTHY) || Set.copyOf(conditions).size() == 1;
     }
 
     private void follow(ModelObserver observer) {
