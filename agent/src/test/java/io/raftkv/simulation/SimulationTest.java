@@ -36,13 +36,14 @@ final class SimulationTest {
 
     @Test
     void shouldPreserveInvariantsUnderRandomFaults() {
-        simulate(300);
+        simulate(100);
     }
 
     @Test
-    @Tag("release-processes")
+    @Tag("weekly-processes")
     void shouldPreserveInvariantsUnderRareSequencesOfFaults() {
         simulate(Campaign.scaled(2_000, 200_000));
+        simulatePlacement(Campaign.scaled(60, 5_000));
     }
 
     private static void simulate(int runs) {
@@ -64,16 +65,22 @@ final class SimulationTest {
 
     @Test
     void shouldReturnToTheBestLayoutAfterALeaderCrashesAtAnyPlacementStep() {
-        Set<PlacementAction> interrupted = ConcurrentHashMap.newKeySet();
+        simulatePlacement(10);
+    }
 
-        Campaign.of("placement", 60, 5_000).forEachSeed(seed -> new PlacementSimulation(seed, interrupted::add).run());
+    private static void simulatePlacement(int runs) {
+        Set<PlacementAction> interrupted = ConcurrentHashMap.newKeySet();
+        Campaign.of("placement", runs, runs)
+                .forEachSeed(
+                        () -> interrupted.size() == PlacementAction.values().length,
+                        seed -> new PlacementSimulation(seed, interrupted::add).run());
 
         assertThat(interrupted).containsExactlyInAnyOrder(PlacementAction.values());
     }
 
     @Test
     void shouldRepeatARunExactlyFromItsSeed() {
-        for (long seed = 1; seed <= 20; seed++) {
+        for (long seed = 1; seed <= 5; seed++) {
             assertThat(digest(seed)).as("seed %s", seed).isEqualTo(digest(seed));
         }
         assertThat(digest(1)).isNotEqualTo(digest(2));

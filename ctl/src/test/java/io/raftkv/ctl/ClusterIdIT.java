@@ -10,10 +10,12 @@ import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows a context's cluster ID through a creation, an emptied node and restores, with a real agent. */
+@Tag("release-processes")
 final class ClusterIdIT {
     @TempDir
     private Path home;

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -155,6 +156,7 @@ final class ConvergenceIT {
     }
 
     @Test
+    @Tag("release-processes")
     void shouldRollBackASettingThatStopsANodesWrites() throws IOException {
         CtlRun run = run("config apply --yes --set storage.reserve=1TiB");
 

@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -192,6 +193,7 @@ final class PathArgumentsIT {
 
     @ParameterizedTest
     @MethodSource("inputs")
+    @Tag("release-processes")
     void shouldReadAPipeOrAskForARegularFile(Row row, @TempDir Path directory) throws Exception {
         Path pipe = pipe(directory);
         if (row.use() == Use.READ_REGULAR) {

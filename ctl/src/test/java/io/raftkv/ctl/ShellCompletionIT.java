@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -138,6 +139,7 @@ final class ShellCompletionIT {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("release-processes")
     void shouldCompleteAndQuoteKeys(Shell shell) throws Exception {
         Process terminal = start(shell);
         try (FakeCluster cluster = FakeCluster.of(1);

@@ -121,6 +121,7 @@ final class HeavyRequests {
         RequestOp[] reads = Collections.nCopies(7, op(rangeOf("large/0"))).toArray(RequestOp[]::new);
         etcd("KV/Range")
                 .rpc(prefixOf("large/").setLimit(2), "OK")
+                .slow()
                 .rpc(prefixOf("large/1"), "OK")
                 .slow()
                 .rpc(prefixOf("small/").setSortTarget(RangeRequest.SortTarget.VALUE), "OK")
@@ -146,8 +147,8 @@ final class HeavyRequests {
         // These RPCs have only small fields, so their largest requests consist of a field that the agent ignores.
         Message.Builder padding = padded(Empty.newBuilder());
         etcd("KV/Compact").rpc(padding, "OUT_OF_RANGE");
-        etcd("Lease/LeaseRevoke").rpc(padding, "NOT_FOUND");
-        etcd("Auth/Authenticate").rpc(padding, "INVALID_ARGUMENT");
+        etcd("Lease/LeaseRevoke").rpc(padding, "NOT_FOUND").slow();
+        etcd("Auth/Authenticate").rpc(padding, "INVALID_ARGUMENT").slow();
         for (String name : List.of(
                 "Lease/LeaseRenew",
                 "Lease/LeaseTimeToLive",
@@ -155,15 +156,19 @@ final class HeavyRequests {
                 "Cluster/MemberList",
                 "Maintenance/Status",
                 "Maintenance/Alarm")) {
-            etcd(name).rpc(padding, "OK");
+            etcd(name).rpc(padding, "OK").slow();
         }
         route("POST /v3lockpb.Lock/Lock").rpc(padding, "INVALID_ARGUMENT");
-        route("POST /v3lockpb.Lock/Unlock").rpc(padding, "INVALID_ARGUMENT");
-        route("POST /v3electionpb.Election/Campaign").rpc(padding, "INVALID_ARGUMENT");
-        route("POST /v3electionpb.Election/Observe").rpc(padding, "INVALID_ARGUMENT");
-        route("POST /v3electionpb.Election/Leader").rpc(padding, "UNKNOWN");
-        route("POST /v3electionpb.Election/Proclaim").rpc(padding, "UNKNOWN");
-        route("POST /v3electionpb.Election/Resign").rpc(padding, "UNKNOWN");
+        route("POST /v3lockpb.Lock/Unlock").rpc(padding, "INVALID_ARGUMENT").slow();
+        route("POST /v3electionpb.Election/Campaign")
+                .rpc(padding, "INVALID_ARGUMENT")
+                .slow();
+        route("POST /v3electionpb.Election/Observe")
+                .rpc(padding, "INVALID_ARGUMENT")
+                .slow();
+        route("POST /v3electionpb.Election/Leader").rpc(padding, "UNKNOWN").slow();
+        route("POST /v3electionpb.Election/Proclaim").rpc(padding, "UNKNOWN").slow();
+        route("POST /v3electionpb.Election/Resign").rpc(padding, "UNKNOWN").slow();
     }
 
     private void addAdministrative() {
@@ -177,10 +182,10 @@ final class HeavyRequests {
         route("GET /admin/backup").open("/admin/backup", 200);
 
         paddedJson("PUT /admin/revisions", "{}", 200);
-        paddedJson("PUT /admin/consul", "{}", 200);
-        paddedJson("PUT /admin/log-level", "{'level':'info'}", 200);
+        paddedJson("PUT /admin/consul", "{}", 200).slow();
+        paddedJson("PUT /admin/log-level", "{'level':'info'}", 200).slow();
         paddedJson("POST /admin/snapshot", "", 200);
-        paddedJson("POST /admin/compact", "", 200);
+        paddedJson("POST /admin/compact", "", 200).slow();
         route("PUT /admin/records").send("/admin/records?name=a", array("{'a':[%s]}", 5000, "{}"), 204);
         route("DELETE /admin/records").get("/admin/records?name=a", 204);
         route("DELETE /admin/tokens").get("/admin/tokens?name=absent", 404);
@@ -191,15 +196,15 @@ final class HeavyRequests {
 
         // These requests are parsed completely and then rejected, because they would change the cluster under test.
         paddedJson("POST /admin/tokens", array("{'grants':[%s]}", 30_000, "{'role':'read'}"), 400);
-        paddedJson("PUT /admin/tokens", "{}", 400);
-        paddedJson("POST /admin/lease", "{}", 400);
-        paddedJson("PUT /admin/backup/position", "{}", 400);
+        paddedJson("PUT /admin/tokens", "{}", 400).slow();
+        paddedJson("POST /admin/lease", "{}", 400).slow();
+        paddedJson("PUT /admin/backup/position", "{}", 400).slow();
         paddedJson("POST /cluster/forward", "{}", 400);
         paddedJson("POST /cluster/events", "{'records':[]}", 403);
         for (String name : List.of("hello", "join", "remove", "promote")) {
-            paddedJson("POST /cluster/" + name, "{}", 400);
+            paddedJson("POST /cluster/" + name, "{}", 400).slow();
         }
-        paddedJson("POST /cluster/transfer", "{'node_id':'absent'}", 404);
+        paddedJson("POST /cluster/transfer", "{'node_id':'absent'}", 404).slow();
 
         // This route has no body, and its purpose is to stop serving the other client.
         route("POST /admin/drain");
@@ -211,7 +216,7 @@ final class HeavyRequests {
         return this;
     }
 
-    /** Marks the last request as a variant that takes too long for CI. */
+    /** Marks the last request as a variant that only the release gate sends, because it takes long. */
     private HeavyRequests slow() {
         if (!withSlowVariants) {
             byRoute.get(route).remove(byRoute.get(route).size() - 1);
@@ -229,8 +234,8 @@ final class HeavyRequests {
         }
     }
 
-    private void paddedJson(String methodAndPath, String json, int status) {
-        route(methodAndPath).send(methodAndPath.split(" ")[1], padded(json), status);
+    private HeavyRequests paddedJson(String methodAndPath, String json, int status) {
+        return route(methodAndPath).send(methodAndPath.split(" ")[1], padded(json), status);
     }
 
     /** Adds a request without a body. */

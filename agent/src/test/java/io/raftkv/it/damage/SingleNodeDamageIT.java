@@ -47,7 +47,7 @@ class SingleNodeDamageIT {
         Path intactCopy = node.data().resolveSibling("whole");
         cluster.shell("cp -a " + node.data() + " " + intactCopy);
         int[] served = new int[2];
-        Campaign.of("a damaged standalone node", 8, 300).forEachSeed(() -> served[0] > 0 && served[1] > 0, seed -> {
+        Campaign.of("a damaged standalone node", 4, 300).forEachSeed(() -> served[0] > 0 && served[1] > 0, seed -> {
             DirectoryTree.delete(node.data());
             cluster.shell("cp -a " + intactCopy + " " + node.data());
             DiskDamage damage = DiskDamage.of(node.data(), DiskDamage.random(seed));

@@ -99,6 +99,7 @@ class FsyncFailureIT {
     }
 
     @Test
+    @Tag("release-processes")
     void shouldContinueWithRemainingTwoNodes() throws IOException {
         cluster.configureNewNodes(node -> probes.put(node, DiskProbe.on(node)));
         cluster.voters(3);

@@ -33,12 +33,22 @@ final class PlacementPolicyTest {
     /** Returns the numbers of voters and spares, and of the members that are unhealthy at once. */
     static Stream<Arguments> sizes() {
         return Stream.of(
-                arguments(3, 0, 2),
-                arguments(3, 1, 3),
+                arguments(3, 0, 2), arguments(3, 1, 3), arguments(3, 2, 1), arguments(5, 0, 2), arguments(5, 1, 1));
+    }
+
+    static Stream<Arguments> largeSizes() {
+        return Stream.of(
                 arguments(3, 2, 4),
                 arguments(5, 0, 4),
                 arguments(5, 1, Campaign.scaled(2, 5)),
                 arguments(5, 2, Campaign.scaled(1, 3)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("largeSizes")
+    @Tag("release-processes")
+    void shouldAlsoSettleWithMoreMembersAndFaults(int voters, int spares, int unhealthyMax) {
+        shouldSettleInTheBestLayoutWithoutLoweringAnyTolerance(voters, spares, unhealthyMax);
     }
 
     @ParameterizedTest

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -172,6 +173,7 @@ final class StoredFilesIT {
      */
     @ParameterizedTest
     @MethodSource("releases")
+    @Tag("release-processes")
     void shouldKeepTheFencesThatAReleaseStored(Path release) throws IOException {
         extract(release.resolve("fenced.tar.gz"));
 

@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -98,6 +99,7 @@ final class SmallHeapIT {
     }
 
     @Test
+    @Tag("release-processes")
     void shouldWatchFromAnInitialStateOfAnySize() throws Exception {
         CtlRun run = shell("""
                 raftkvctl kv watch '' --initial --once -o json 2>&1 >changes | while read -r line; do

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -145,6 +146,7 @@ final class LockCommandIT {
     }
 
     @Test
+    @Tag("release-processes")
     void shouldListLockRestoredFromBackup() throws Exception {
         String backup = home.resolve("locked.tar.gz").toString();
         Process holder = hold("returns", "10m", "");

@@ -211,6 +211,7 @@ final class RevisionHistoryIT {
     }
 
     @Test
+    @Tag("release-processes")
     void shouldReproduceTheHashFromABackupAndCompactRevisionsInARestore() throws IOException {
         long old = put("restored", "old");
 

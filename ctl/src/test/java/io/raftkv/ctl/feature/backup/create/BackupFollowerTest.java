@@ -268,6 +268,7 @@ final class BackupFollowerTest {
 
     /** A chain of 30 uploads corresponds to 1,300 writes per second. The manual states this ratio of requests. */
     @Test
+    @Tag("release-processes")
     void shouldSendFewMoreS3RequestsAndLeaveNoMergedArchivesWithExtraFullBackups() throws IOException {
         List<Integer> requests = new ArrayList<>();
         for (long slowEntries : List.of(Long.MAX_VALUE, 60L)) {
@@ -334,6 +335,7 @@ final class BackupFollowerTest {
 
     /** Bounds the S3 requests per upload, on which the cost estimate in runbooks/continuous.md depends. */
     @Test
+    @Tag("release-processes")
     void shouldSendABoundedNumberOfS3RequestsPerUpload() throws IOException {
         try (FakeS3 s3 = new FakeS3()) {
             followInto(s3, Optional.empty());

@@ -66,7 +66,17 @@ final class ForkedHistoryPropertyTest {
 
     @Test
     void shouldRestoreTheModelsStateOrRefuseAndNeverPruneTheNewestBackup() {
-        Campaign.of("forked histories", 2_000, 100_000).forEachSeed(seed -> new Scenario(new Random(seed)).run());
+        runScenarios(300);
+    }
+
+    @Test
+    @Tag("weekly-processes")
+    void shouldAlsoHandleRareHistories() {
+        runScenarios(Campaign.scaled(2_000, 100_000));
+    }
+
+    private void runScenarios(int runs) {
+        Campaign.of("forked histories", runs, runs).forEachSeed(seed -> new Scenario(new Random(seed)).run());
 
         assertThat(timesRestored).as("restores to a random time").isGreaterThan(timesRefused / 10);
         assertThat(timesRebased).as("restores from a cheaper full backup").isGreaterThan(timesRestored / 20);

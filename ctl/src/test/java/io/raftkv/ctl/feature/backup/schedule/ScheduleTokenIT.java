@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests the lifecycle of a backup schedule's dedicated token on a secured cluster. The test needs root, because it
  * installs the schedule under an overlay of {@code /etc}, so that this machine gets no crontab.
  */
+@Tag("release-processes")
 final class ScheduleTokenIT {
     private static final String PROGRAM =
             Path.of("target/dist/bin/raftkvctl").toAbsolutePath().toString();

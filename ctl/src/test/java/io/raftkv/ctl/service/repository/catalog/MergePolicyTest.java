@@ -24,6 +24,7 @@ final class MergePolicyTest {
     }
 
     @Test
+    @Tag("release-processes")
     void shouldBoundTheLogThatNodesRetainForMergesUnderHeavyLoad() {
         long bytesPerInterval = 3 << 20;
 
