@@ -63,6 +63,17 @@ public final class FakeHosts {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
+    /** Gives every host this {@code /etc/fstab}, and returns its file. */
+    public Path fstab(String text) throws IOException {
+
+        program("bin/findmnt", """
+                #!/bin/sh
+                [ "$1" != --fstab ] || set -- --tab-file %1$s/fstab "$@"
+                PATH=${PATH#*:} exec findmnt "$@"
+                """);
+        return Files.writeString(home.resolve("fstab"), text);
+    }
+
     /** Returns the path of the fake {@code ssh}, for use as {@code RAFTKVCTL_SSH}. */
     public String ssh() {
         return home.resolve("ssh").toString();

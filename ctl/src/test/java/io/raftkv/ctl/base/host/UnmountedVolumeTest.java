@@ -18,13 +18,7 @@ final class UnmountedVolumeTest {
     void shouldPlanNoDataDirectoryBeneathADeclaredVolumeUnlessItIsMounted(@TempDir Path home) throws IOException {
         FakeHosts hosts = FakeHosts.in(home);
         hosts.start(1, "inactive");
-        hosts.program("bin/findmnt", """
-                #!/bin/sh
-                [ "$1" != --fstab ] || set -- --tab-file %1$s/fstab "$@"
-                PATH=${PATH#*:} exec findmnt "$@"
-                """);
-        Files.writeString(
-                home.resolve("fstab"), "proc /proc proc defaults\n/dev/vdb " + home + "/my\\040disk ext4 noauto\n");
+        hosts.fstab("proc /proc proc defaults\n/dev/vdb " + home + "/my\\040disk ext4 noauto\n");
         Path link = Files.createSymbolicLink(home.resolve("link"), home.resolve("my disk/raftkv"));
         NodeEntry node = new NodeEntry(
                 "node1", "http://127.0.0.1:1", Optional.of("host1"), Optional.empty(), Optional.empty(), false);

@@ -249,12 +249,12 @@ final class FirstAdviceTest {
         stop(2);
         Files.delete(hosts.data(2).resolve("raft"));
         Path volume = inFstab ? hosts.data(2) : hosts.data(2).getParent();
+        Path fstab = hosts.fstab("");
         Path declaration = inFstab
-                ? home.resolve("fstab")
+                ? fstab
                 : Files.createDirectories(home.resolve("host2/units")).resolve("data.mount");
         Files.writeString(
                 declaration, inFstab ? "/dev/vdb " + volume + " ext4 nofail 0 2\n" : "[Mount]\nWhere=" + volume + "\n");
-        hosts.program("bin/findmnt", "#!/bin/sh\nLIBMOUNT_FSTAB=%1$s/fstab PATH=${PATH#*:} exec findmnt \"$@\"\n");
         // The members' names resolve, but their Raft addresses do not exist.
         hosts.program("bin/timeout", "#!/bin/sh\n[ $2 = getent ] || exit 124\n");
         String mount = inFstab ? "mount " + volume : "systemctl start data.mount";
