@@ -65,7 +65,6 @@ public final class FakeHosts {
 
     /** Gives every host this {@code /etc/fstab}, and returns its file. */
     public Path fstab(String text) throws IOException {
-
         program("bin/findmnt", """
                 #!/bin/sh
                 [ "$1" != --fstab ] || set -- --tab-file %1$s/fstab "$@"
