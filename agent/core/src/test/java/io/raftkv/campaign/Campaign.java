@@ -12,7 +12,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class Campaign {
     private static final boolean TORTURE = Boolean.getBoolean("raftkv.torture");
-    private static final int EXTRA_RUNS_MAX = 30;
+    private static final int EXTRA_RUNS_MAX = 150;
 
     private final String name;
     private final int runs;
