@@ -21,10 +21,15 @@ public final class LiveHistory {
 
     private LiveHistory() {}
 
-    /** Returns the cluster's current state, or empty if no node with a quorum responds. Other nodes may be outdated. */
+    /** Waits only briefly, for a caller that is safe without an answer. A busy cluster may not respond in time. */
     public static Optional<HistoryPoint> find(Invocation invocation) {
-        return BestEffort.find(() ->
-                exactPoint(invocation).or(() -> epochOf(invocation.cluster().status())));
+        return find(invocation, invocation.timeoutOr(TIMEOUT));
+    }
+
+    /** Returns the cluster's current state, or empty if no node with a quorum responds. Other nodes may be outdated. */
+    public static Optional<HistoryPoint> find(Invocation invocation, Duration timeout) {
+        return BestEffort.find(() -> exactPoint(invocation, timeout)
+                .or(() -> epochOf(invocation.cluster().status())));
     }
 
     /** Looks up a backup by its ID or as {@code latest}. Contacts the cluster only if there are several branches. */
@@ -39,8 +44,8 @@ public final class LiveHistory {
     }
 
     /** Returns empty if the token lacks the backup role. */
-    private static Optional<HistoryPoint> exactPoint(Invocation invocation) {
-        AgentClient client = invocation.client().withTimeout(invocation.timeoutOr(TIMEOUT));
+    private static Optional<HistoryPoint> exactPoint(Invocation invocation, Duration timeout) {
+        AgentClient client = invocation.client().withTimeout(timeout);
         try {
             return Optional.ofNullable(new BackupPositionClient(client).read().history());
         } catch (CtlException e) {

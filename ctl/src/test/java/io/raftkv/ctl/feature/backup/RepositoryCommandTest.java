@@ -94,6 +94,21 @@ final class RepositoryCommandTest {
     }
 
     @Test
+    void shouldSayThatTheRunningBranchIsUnknownWithoutTheCluster() {
+        init();
+        backUp();
+        assertThat(run("backup", "branch", "list").err()).isEmpty();
+        for (int number = 1; number <= 3; number++) {
+            cluster.node(number).stop();
+        }
+
+        CtlRun list = run("backup", "branch", "list");
+
+        assertThat(list.out()).contains(" open ");
+        assertThat(list.err()).contains("it may be running on any open branch");
+    }
+
+    @Test
     void shouldPrintRemediesThatAShellParsesIntoTheRepositoryPath() throws Exception {
         repo = home.resolve("my backups;x");
         String path = repo.toString();

@@ -5,6 +5,8 @@ import static io.raftkv.util.ShellCommand.command;
 import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.GroupCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.LiveHistory;
 import io.raftkv.ctl.service.repository.BranchTree;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.ctl.service.repository.catalog.BackupBranch;
@@ -33,6 +35,15 @@ public final class BackupBranchCommand extends GroupCommand {
                     "specify a branch's newest backup: " + listCommand(repository));
         }
         return branches.get(0);
+    }
+
+    /** Waits for the whole timeout, because without an answer the running branch looks like an abandoned one. */
+    static Optional<HistoryPoint> liveHistory(Invocation invocation) {
+        Optional<HistoryPoint> live = LiveHistory.find(invocation, invocation.timeout());
+        if (live.isEmpty()) {
+            invocation.warn("the cluster did not report its state, so it may be running on any open branch");
+        }
+        return live;
     }
 
     static void requireNotRunning(

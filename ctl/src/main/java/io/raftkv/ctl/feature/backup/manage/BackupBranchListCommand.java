@@ -8,7 +8,6 @@ import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.LiveHistory;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.service.repository.BranchLifetime;
 import io.raftkv.ctl.service.repository.BranchTree;
@@ -52,8 +51,9 @@ final class BackupBranchListCommand extends CtlCommand {
     protected ExitCode run(Invocation invocation) throws IOException {
         Repository opened = repository.open(invocation);
         BranchTree tree = BranchTree.read(opened);
-        List<BackupBranch> running =
-                LiveHistory.find(invocation).map(tree::branchesAt).orElse(List.of());
+        List<BackupBranch> running = BackupBranchCommand.liveHistory(invocation)
+                .map(tree::branchesAt)
+                .orElse(List.of());
         List<BackupBranch> open = tree.histories().stream()
                 .map(history -> history.branches().get(0))
                 .toList();

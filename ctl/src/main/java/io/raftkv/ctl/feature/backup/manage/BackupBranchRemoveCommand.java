@@ -12,7 +12,6 @@ import io.raftkv.ctl.cli.Change;
 import io.raftkv.ctl.cli.ChangeCommand;
 import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.LiveHistory;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.service.repository.BackupPruner;
 import io.raftkv.ctl.service.repository.BranchTree;
@@ -55,7 +54,7 @@ final class BackupBranchRemoveCommand extends ChangeCommand {
     @Override
     protected Change prepare(Invocation invocation) throws IOException {
         Repository opened = repository.open(invocation);
-        Optional<HistoryPoint> live = LiveHistory.find(invocation);
+        Optional<HistoryPoint> live = BackupBranchCommand.liveHistory(invocation);
         List<CatalogEntry> backups = removable(opened, live);
         Plan plan = new Plan(
                 "Delete the branch of " + backups.get(0).describe() + " in " + opened.location(),

@@ -11,7 +11,6 @@ import io.raftkv.ctl.cli.Change;
 import io.raftkv.ctl.cli.ChangeCommand;
 import io.raftkv.ctl.cli.Consent;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.LiveHistory;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.service.repository.BranchTree;
 import io.raftkv.ctl.service.repository.Repository;
@@ -59,7 +58,7 @@ final class BackupBranchRetireCommand extends ChangeCommand {
     @Override
     protected Change prepare(Invocation invocation) throws IOException {
         Repository opened = repository.open(invocation);
-        Optional<HistoryPoint> live = LiveHistory.find(invocation);
+        Optional<HistoryPoint> live = BackupBranchCommand.liveHistory(invocation);
         BranchTree tree = BranchTree.read(opened);
         BackupBranch branch = BackupBranchCommand.branchOf(opened, tree, id);
         BackupBranchCommand.requireNotRunning(opened, tree, branch, live);
