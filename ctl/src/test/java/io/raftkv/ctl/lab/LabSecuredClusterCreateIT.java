@@ -105,7 +105,7 @@ final class LabSecuredClusterCreateIT {
         assertThat(on("node1", "curl -s -X PUT -d 1 -o /dev/null -w '%{http_code}' http://node1:8080/keys/open"))
                 .startsWith("20");
 
-        for (String access : List.of("closed", "closed", "open")) {
+        for (String access : List.of("secured", "secured", "unsecured")) {
             operator.succeed("cluster", "destroy", "--confirm", "lab");
             operator.succeed(create(agent, "node1 --name lab --access " + access));
             operator.succeed("kv", "put", access, "1");
