@@ -94,9 +94,9 @@ final class RepositoryCommandTest {
     }
 
     @Test
-    void shouldSayThatTheRunningBranchIsUnknownWithoutTheCluster() {
+    void shouldNotAssumeThatABranchIsAbandonedWithoutTheCluster() {
         init();
-        backUp();
+        String id = backUp();
         assertThat(run("backup", "branch", "list").err()).isEmpty();
         for (int number = 1; number <= 3; number++) {
             cluster.node(number).stop();
@@ -106,6 +106,15 @@ final class RepositoryCommandTest {
 
         assertThat(list.out()).contains(" open ");
         assertThat(list.err()).contains("it may be running on any open branch");
+
+        CtlRun refused = run("backup", "branch", "remove", id, "--yes");
+
+        assertThat(refused.code()).isEqualTo(ExitCode.REFUSED);
+        assertThat(refused.err()).contains("the branch may be the cluster's own", "--accept-data-loss");
+
+        CtlRun accepted = run("backup", "branch", "remove", id, "--yes", "--accept-data-loss");
+
+        assertThat(accepted.err()).contains("no other branch of this cluster has a verified backup");
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.raftkv.api.cluster.HistoryPoint;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Hazard;
 import io.raftkv.ctl.cli.BackupIdCompletions;
 import io.raftkv.ctl.cli.Change;
 import io.raftkv.ctl.cli.ChangeCommand;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Implements {@code raftkvctl backup branch remove}, which deletes an abandoned branch. */
@@ -35,7 +37,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Delete the backups of an abandoned branch, such as a rehearsal or an aborted restore.",
             "Backups that the branch shares with another branch are kept.",
-            "Exits with code 6 if the context's cluster is on the branch, or if the cluster has no other verified branch. Exits with code 3 if"
+            "Exits with code 6 if the context's cluster does not respond, is on the branch, or has no other verified branch. Exits with code 3 if"
                     + " some backups cannot be deleted yet, for example because of Object Lock."
         },
         footer = "raftkvctl backup branch remove b-20261217T020001Z --repo main --dry-run")
@@ -46,6 +48,9 @@ final class BackupBranchRemoveCommand extends ChangeCommand {
             description = "A backup of the branch to delete.")
     private String id;
 
+    @Option(names = "--accept-data-loss", description = "Delete the branch even if the cluster does not respond.")
+    private boolean acceptDataLoss;
+
     @Mixin
     private RepositoryOption repository;
 
@@ -55,6 +60,11 @@ final class BackupBranchRemoveCommand extends ChangeCommand {
     protected Change prepare(Invocation invocation) throws IOException {
         Repository opened = repository.open(invocation);
         Optional<HistoryPoint> live = BackupBranchCommand.liveHistory(invocation);
+        if (live.isEmpty() && !acceptDataLoss) {
+            throw Hazard.DATA_LOSS.refusal(
+                    "the branch may be the cluster's own; nothing was deleted",
+                    "repeat the command once the cluster responds: raftkvctl status");
+        }
         List<CatalogEntry> backups = removable(opened, live);
         Plan plan = new Plan(
                 "Delete the branch of " + backups.get(0).describe() + " in " + opened.location(),
