@@ -201,6 +201,18 @@ final class ReadCacheTest {
         assertThat(cache.stats().misses()).isOne();
     }
 
+    @Test
+    void shouldReportTheShareOfReadsThatHit() {
+        ReadCache cache = cache(10, 1000);
+        assertThat(cache.stats().hitRate()).as("before the first read").isZero();
+
+        for (int read = 0; read < 4; read++) {
+            cache.get(KEY, key -> value(1, 1));
+        }
+
+        assertThat(cache.stats().hitRate()).isEqualTo(0.75);
+    }
+
     @ParameterizedTest
     @CsvSource({"false, 10, 1000", "true, 0, 1000", "true, 10, 0"})
     void shouldReadThroughWhenDisabledOrALimitIsZero(boolean enabled, long maxEntries, long maxBytes) {
