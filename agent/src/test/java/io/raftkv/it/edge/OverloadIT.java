@@ -7,6 +7,8 @@ import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,27 +22,28 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Checks that an overloaded agent rejects requests without effect, sends Retry-After, and recovers automatically. */
 final class OverloadIT {
-    /** The agent's limit on requests in flight, {@code InFlightRequests.EXCHANGES_MAX}. */
+    /** The agent's limit on requests in flight, {@code ServerLimits.REQUESTS_MAX}. */
     private static final int IN_FLIGHT_MAX = 4096;
 
     private static final int READS_MAX = 20_000;
 
     private static final int CLIENTS = IN_FLIGHT_MAX + 304;
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     @RegisterExtension
     final TestCluster cluster = new TestCluster();
 
     @Test
     void shouldShedLoadWhileQuorumIsSlow() throws Exception {
+        // A timeout or a leader that steps down would free slots before the last request has arrived.
+        cluster.configureNewNodes(
+                node -> node.set("raft.election_timeout", "40s").set("limits.request_timeout", "5m"));
         TestNode leader = cluster.newNode("node1")
                 .set("raft.bootstrap", "true")
-                .set("raft.election_timeout", "6s")
                 .set("limits.max_connections", "6000")
                 .start();
         cluster.awaitReady(leader);
-        TestNode other = cluster.joining("node2", leader)
-                .set("raft.election_timeout", "6s")
-                .start();
+        TestNode other = cluster.joining("node2", leader).start();
         cluster.awaitVoters(2);
         assertThat(leader.put("before", "x").status()).isEqualTo(201);
 
@@ -49,13 +52,20 @@ final class OverloadIT {
         List<RawClient> clients = new ArrayList<>();
         try {
             for (int i = 0; i < CLIENTS; i++) {
-                clients.add(RawClient.connect(leader.httpPort()));
+                Socket socket = new Socket(InetAddress.getLoopbackAddress(), leader.httpPort());
+                socket.setSoTimeout((int) PATIENCE.toMillis());
+                clients.add(RawClient.over(socket));
             }
             Signals.pause(other);
             for (int i = 0; i < CLIENTS; i++) {
                 clients.get(i).send("PUT /keys/load/" + i + " HTTP/1.1\r\nHost: x\r\nContent-Length: 1\r\n\r\nx");
             }
-            for (int i = CLIENTS - 1; i >= 0; i--) {
+            Await.that(
+                    "it rejects the writes above its limit",
+                    PATIENCE,
+                    () -> rejections(leader) >= CLIENTS - IN_FLIGHT_MAX);
+            Signals.resume(other);
+            for (int i = 0; i < CLIENTS; i++) {
                 RawClient.Answer response = clients.get(i).answer(false);
                 responses.put("load/" + i, response);
                 counts.merge(response.status() == 201 ? "written" : response.code(), 1, Integer::sum);
@@ -67,27 +77,17 @@ final class OverloadIT {
             }
         }
         System.out.println("overload: " + CLIENTS + " writes at once, " + counts);
-        assertThat(counts.getOrDefault("OVERLOADED", 0)).isPositive();
+        assertThat(counts).containsOnlyKeys("written", "OVERLOADED");
 
-        Await.that(
-                "it takes writes again by itself",
-                Duration.ofSeconds(60),
-                () -> leader.put("after", "x").status() == 201);
+        assertThat(leader.put("after", "x").status()).isEqualTo(201);
         Set<String> stored = Set.copyOf(leader.json("/keys?values=true&prefix=load/&limit=" + CLIENTS)
                 .required("keys")
                 .findValuesAsText("key"));
         for (Map.Entry<String, RawClient.Answer> entry : responses.entrySet()) {
             RawClient.Answer response = entry.getValue();
-            if (response.status() == 503) {
-                assertThat(response.header("Retry-After")).isEqualTo("1");
-                assertThat(stored.contains(entry.getKey()))
-                        .as("%s after %s", entry.getKey(), response.code())
-                        .isFalse();
-            } else if (response.status() == 201) {
-                assertThat(stored.contains(entry.getKey())).as(entry.getKey()).isTrue();
-            } else {
-                assertThat(response.code()).isEqualTo("OUTCOME_UNKNOWN");
-            }
+            boolean written = response.status() == 201;
+            assertThat(stored.contains(entry.getKey())).as(entry.getKey()).isEqualTo(written);
+            assertThat(response.header("Retry-After")).isEqualTo(written ? null : "1");
         }
         Await.that(
                 "the node's next stall check clears the problem",
@@ -142,6 +142,15 @@ final class OverloadIT {
         for (Map.Entry<String, Integer> entry : statuses.entrySet()) {
             awaitStatus(node, entry.getKey(), entry.getValue() == 201 ? 200 : 404);
         }
+    }
+
+    private static double rejections(TestNode node) throws IOException {
+        return node.get("/metrics")
+                .text()
+                .lines()
+                .filter(line -> line.startsWith("kvstore_http_rejected_total{") && line.contains("\"overload\""))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                .sum();
     }
 
     /** Retries on 429, because the rate limit also applies to these reads. */

@@ -34,6 +34,8 @@ final class SharedAgents implements BeforeAllCallback, AfterTestExecutionCallbac
             CLUSTER.configureNewNodes(node -> node.setEnvironment(
                     "JAVA_OPTS",
                     TestNode.JAVA_OPTS + " -Draftkv.reachMillis=86400000 -Draftkv.eventLogMillis=86400000"));
+            // A busy machine needs more than the default timeout to drain the large bodies that it rejects.
+            CLUSTER.configureNewNodes(node -> node.set("limits.request_timeout", "1m"));
             Runtime.getRuntime().addShutdownHook(new Thread(SharedAgents::stop));
             try {
                 CLUSTER.voters(3);
