@@ -28,7 +28,7 @@ final class OverloadIT {
     private static final int READS_MAX = 20_000;
 
     private static final int CLIENTS = IN_FLIGHT_MAX + 304;
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration LOAD_TIMEOUT = Duration.ofMinutes(1);
 
     @RegisterExtension
     final TestCluster cluster = new TestCluster();
@@ -53,7 +53,7 @@ final class OverloadIT {
         try {
             for (int i = 0; i < CLIENTS; i++) {
                 Socket socket = new Socket(InetAddress.getLoopbackAddress(), leader.httpPort());
-                socket.setSoTimeout((int) PATIENCE.toMillis());
+                socket.setSoTimeout((int) LOAD_TIMEOUT.toMillis());
                 clients.add(RawClient.over(socket));
             }
             Signals.pause(other);
@@ -62,7 +62,7 @@ final class OverloadIT {
             }
             Await.that(
                     "it rejects the writes above its limit",
-                    PATIENCE,
+                    LOAD_TIMEOUT,
                     () -> rejections(leader) >= CLIENTS - IN_FLIGHT_MAX);
             Signals.resume(other);
             for (int i = 0; i < CLIENTS; i++) {
