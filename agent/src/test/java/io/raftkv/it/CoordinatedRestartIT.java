@@ -94,13 +94,17 @@ final class CoordinatedRestartIT {
                             .orElse(null));
             waiting.remove(next);
             next.node().terminate();
-            next.node().running(TestNode.binaries().resolve("raftkv-agent")).start();
-            assertThat(waiting).as("while %s is away", next.node().id()).noneMatch(PendingRestart::hasItsTurn);
+            // Like a service manager, the restart command returns before the agent serves.
+            next.node().running(TestNode.binaries().resolve("raftkv-agent")).launch();
             Files.delete(next.request());
-            assertThat(next.process().waitFor()).as(next.output()).isZero();
+            Await.that(
+                    "the turn ends or another begins",
+                    SOON,
+                    () -> !next.process().isAlive() || waiting.stream().anyMatch(PendingRestart::hasItsTurn));
             assertThat(next.node().get("/ready").status())
-                    .as("the turn ends only once the node serves")
+                    .as("the turn lasts until the node serves")
                     .isEqualTo(200);
+            assertThat(next.process().waitFor()).as(next.output()).isZero();
         }
     }
 
