@@ -80,8 +80,9 @@
     <raftkv.test.brief>-XX:TieredStopAtLevel=1 -XX:C1MaxInlineSize=8 -XX:C1MaxInlineLevel=2 -XX:+UseSerialGC</raftkv.test.brief>
     <!-- The programs that integration tests start inherit these options. -->
     <raftkv.it.javaOpts>${raftkv.test.brief}</raftkv.it.javaOpts>
-    <!-- A hanging test times out and is reported by name, and the remaining tests still run. -->
-    <raftkv.test.limit>-Djunit.jupiter.execution.timeout.default=12m</raftkv.test.limit>
+    <!-- A hanging test times out and is reported by name, and the remaining tests still run. A class's @Timeout does not
+         cover its setup, which on a fresh machine may build container images or a whole release. -->
+    <raftkv.test.limit>-Djunit.jupiter.execution.timeout.default=12m -Djunit.jupiter.execution.timeout.lifecycle.method.default=30m</raftkv.test.limit>
     <raftkv.torture>false</raftkv.torture>
   </properties>
 

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code packaging/release} on copies of the sources, and uses its files after the copies have been deleted. */
@@ -29,6 +31,7 @@ final class LabReleaseFilesIT {
     }
 
     @Test
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void shouldBuildIdenticalFilesInAnotherEnvironment() throws Exception {
         build("second", "umask 077; export TZ=Asia/Tokyo LC_ALL=C");
 
