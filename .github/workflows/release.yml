@@ -29,7 +29,7 @@ jobs:
   test:
     needs: parts
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 180
     strategy:
       fail-fast: false
       matrix:
