@@ -30,28 +30,28 @@
     <accp.version>2.5.0</accp.version>
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awssdk.version>2.59.7</awssdk.version>
+    <awssdk.version>2.61.10</awssdk.version>
     <caffeine.version>3.2.4</caffeine.version>
     <disruptor.version>3.4.4</disruptor.version>
     <dropwizard-metrics.version>4.2.40</dropwizard-metrics.version>
     <errorprone.version>2.42.0</errorprone.version>
     <etcd-java.version>0.0.24</etcd-java.version>
     <grpc.version>1.84.3</grpc.version>
-    <guava.version>33.4.8-jre</guava.version>
+    <guava.version>33.8.0-jre</guava.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <httpcore.version>5.4.4</httpcore.version>
-    <jackson.version>2.21.9</jackson.version>
-    <jansi.version>3.30.16</jansi.version>
+    <jackson.version>2.21.10</jackson.version>
+    <jansi.version>3.30.17</jansi.version>
     <java-diff-utils.version>4.16</java-diff-utils.version>
     <java-jwt.version>4.6.2</java-jwt.version>
-    <jetty.version>12.1.15</jetty.version>
+    <jetty.version>12.1.16</jetty.version>
     <jraft.version>1.4.1</jraft.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <junit.version>5.14.5</junit.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.10</logback.version>
     <micrometer.version>1.17.3</micrometer.version>
     <prometheus-metrics.version>1.7.0</prometheus-metrics.version>
-    <netty.version>4.2.21.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <palantir.version>2.103.0</palantir.version>
     <picocli.version>4.7.7</picocli.version>
     <protobuf.version>3.25.9</protobuf.version>
@@ -61,7 +61,7 @@
     <s3proxy.version>4.1.0</s3proxy.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.7</snakeyaml.version>
-    <sshj.version>0.41.2</sshj.version>
+    <sshj.version>0.50.0</sshj.version>
     <raftkv.classArchive.skip>false</raftkv.classArchive.skip>
     <raftkv.it.forks>3</raftkv.it.forks>
     <!-- The first test tier, which plain "mvn verify" runs. packaging/verify selects the others. -->
