@@ -5,6 +5,7 @@ import io.raftkv.ctl.base.remedy.Action;
 import io.raftkv.ctl.base.remedy.Remedy;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -44,6 +45,8 @@ final class AdviceFollower {
                 .filter(finding -> !finding.code().equals("OPERATION_INTERRUPTED"))
                 .filter(finding -> finding.node().equals(scene.target())
                         || !scene.deployment().isPoweredOff(finding.node()))
+                // Only one remedy is applied, and the caller is waiting for the target.
+                .sorted(Comparator.comparing(finding -> !finding.node().equals(scene.target())))
                 .toList());
     }
 
