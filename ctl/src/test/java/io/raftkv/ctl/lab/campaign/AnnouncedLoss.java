@@ -41,8 +41,14 @@ record AnnouncedLoss(long epochBefore, long epochAfter, long keptUntilMillis, bo
         return new AnnouncedLoss(epochBefore, epochAfter, Long.MAX_VALUE, true);
     }
 
+    /** Returns whether the request was served in an epoch that was rolled back. An unknown epoch, 0, never qualifies. */
+    boolean abandonsEpochOf(ClientRequest request) {
+        return rolledBack && request.epoch() != 0 && request.epoch() != epochBefore && request.epoch() != epochAfter;
+    }
+
     boolean covers(ClientRequest write) {
-        return write.epoch() != epochAfter
-                && (write.epoch() == epochBefore ? write.endMillis() >= keptUntilMillis : rolledBack);
+        return write.epoch() == epochBefore
+                ? epochBefore != epochAfter && write.endMillis() >= keptUntilMillis
+                : abandonsEpochOf(write);
     }
 }

@@ -31,10 +31,24 @@ final class CampaignChecksTest {
         ClientRequest current = ClientRequest.parse("GET 1 120 130 200 7 1");
         ClientRequest stale = ClientRequest.parse("GET 1 120 130 404 0 1");
 
-        DataModel.requireLinearizable(List.of(write, current), List.of(write));
+        DataModel.requireLinearizable(List.of(write, current), List.of(write), NO_LOSS);
 
-        assertThatThrownBy(() -> DataModel.requireLinearizable(List.of(write, stale), List.of(write)))
+        assertThatThrownBy(() -> DataModel.requireLinearizable(List.of(write, stale), List.of(write), NO_LOSS))
                 .isInstanceOf(AssertionError.class);
+    }
+
+    @Test
+    void shouldExcuseStaleReadOnlyInAbandonedEpoch() {
+        AnnouncedLoss undone = AnnouncedLoss.ofUndoneRestore(1, 3);
+
+        requireLinearizableAfterMissInEpoch(2, undone);
+
+        for (int epoch : List.of(0, 1, 3)) {
+            assertThatThrownBy(() -> requireLinearizableAfterMissInEpoch(epoch, undone))
+                    .hasMessageContaining("app/1 -> absent");
+        }
+        assertThatThrownBy(() -> requireLinearizableAfterMissInEpoch(2, NO_LOSS))
+                .hasMessageContaining("app/1 -> absent");
     }
 
     @Test
@@ -64,6 +78,12 @@ final class CampaignChecksTest {
         assertThat(RoundSpec.parseAll("restore-keys:frozen:resume,total-loss:none:lost-node:aged"))
                 .hasToString("[restore-keys:frozen:resume, total-loss:none:lost-node:aged]");
         assertThatThrownBy(() -> RoundSpec.parse("config:none:none:old")).hasMessageContaining("[:aged]");
+    }
+
+    private static void requireLinearizableAfterMissInEpoch(int epoch, AnnouncedLoss loss) {
+        ClientRequest write = ClientRequest.parse("PUT 1 100 110 201 7 1");
+        ClientRequest miss = ClientRequest.parse("GET 1 120 130 404 0 " + epoch);
+        DataModel.requireLinearizable(List.of(write, miss), List.of(write), loss);
     }
 
     private static CommandResult result(String arguments, int exitCode) {

@@ -57,7 +57,7 @@ final class DataModel {
         }
         surviving.addAll(kept);
         requireState("the cluster after " + loss, stored, Long.MAX_VALUE);
-        requireLinearizable(requests, kept);
+        requireLinearizable(requests, kept, loss);
         for (String watcher : watchers) {
             Await.that("the " + watcher + " has received every write", TIMEOUT, () -> {
                 Set<Long> received =
@@ -86,12 +86,12 @@ final class DataModel {
         return List.copyOf(surviving);
     }
 
-    static void requireLinearizable(List<ClientRequest> requests, List<ClientRequest> kept) {
+    /** An abandoned epoch has its own history, so its reads need not see the writes that were kept. */
+    static void requireLinearizable(List<ClientRequest> requests, List<ClientRequest> kept, AnnouncedLoss loss) {
         Set<Long> keys = kept.stream().map(ClientRequest::key).collect(Collectors.toSet());
         List<Operation> history = new ArrayList<>();
         for (ClientRequest request : requests) {
-            if (keys.contains(request.key())
-                    && (request.write() || request.status() == 200 || request.status() == 404)) {
+            if (keys.contains(request.key()) && (request.write() || isCheckedRead(request, loss))) {
                 String key = "app/" + request.key();
                 Outcome outcome = request.write()
                         ? new Outcome.Written(List.of(request.revision()))
@@ -110,6 +110,10 @@ final class DataModel {
         }
         assertThat(HistoryChecker.check(history, CheckMode.VALUES_AND_REVISIONS))
                 .isInstanceOf(Verdict.Linearizable.class);
+    }
+
+    private static boolean isCheckedRead(ClientRequest read, AnnouncedLoss loss) {
+        return (read.status() == 200 || read.status() == 404) && !loss.abandonsEpochOf(read);
     }
 
     private List<ClientRequest> newRequests() throws IOException {
